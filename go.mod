@@ -21,3 +21,5 @@ require (
 	go.shabbyrobe.org/gocovmerge v0.0.0-20230507111327-fa4f82cfbf4d // indirect
 	golang.org/x/sync v0.25.0 // indirect
 )
+
+tool github.com/dstkit/dst/cmd/dst

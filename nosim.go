@@ -5,11 +5,17 @@ package dst
 import (
 	"fmt"
 	"os"
+	"testing"
+
+	"github.com/dstkit/dst/internal/handover"
 )
 
-// Files for simulation only were asked for, without the simulator beneath them:
-// nothing in this binary can work as it is meant to.
+// The tag asks for simulation, but the simulator is not in this binary. A test binary hands over to
+// one that has it; see package handover. Nothing in any other binary can work as it is meant to.
 func init() {
+	if testing.Testing() {
+		handover.Start()
+	}
 	fmt.Fprintln(os.Stderr, noSimulator("./..."))
 	os.Exit(2)
 }

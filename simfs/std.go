@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/dstkit/dst/internal/dropin/guard"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -136,7 +137,7 @@ type SyscallError = os.SyscallError
 // host's process. Outside of hosts, in a simulation build it gets an error that
 // says so ([sched.ErrNotOnHost]).
 func Chdir(dir string) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("chdir", dir)
 	}
 	return os.Chdir(dir)
@@ -146,7 +147,7 @@ func Chdir(dir string) error {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Chmod(name string, mode FileMode) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("chmod", name)
 	}
 	return os.Chmod(name, mode)
@@ -156,7 +157,7 @@ func Chmod(name string, mode FileMode) error {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Chown(name string, uid int, gid int) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("chown", name)
 	}
 	return os.Chown(name, uid, gid)
@@ -166,7 +167,7 @@ func Chown(name string, uid int, gid int) error {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Chtimes(name string, atime time.Time, mtime time.Time) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("chtimes", name)
 	}
 	return os.Chtimes(name, atime, mtime)
@@ -182,7 +183,7 @@ func Clearenv() {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func CopyFS(dir string, fsys fs.FS) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("copy", dir)
 	}
 	return os.CopyFS(dir, fsys)
@@ -192,7 +193,7 @@ func CopyFS(dir string, fsys fs.FS) error {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Create(name string) (*File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("open", name)
 	}
 	return os.Create(name)
@@ -202,7 +203,7 @@ func Create(name string) (*File, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func CreateTemp(dir string, pattern string) (*File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("createtemp", pattern)
 	}
 	return os.CreateTemp(dir, pattern)
@@ -224,7 +225,7 @@ func Environ() []string {
 // that host. Outside of hosts, in a simulation build it gets an error that says
 // so ([sched.ErrNotOnHost]).
 func Executable() (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", outsideCall("executable")
 	}
 	return os.Executable()
@@ -251,7 +252,7 @@ func ExpandEnv(s string) string {
 // alone. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func FindProcess(pid int) (*Process, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outsideCall("pidfd_open")
 	}
 	return os.FindProcess(pid)
@@ -285,7 +286,7 @@ func Getgid() int {
 // process. Outside of hosts, in a simulation build it gets an error that says
 // so ([sched.ErrNotOnHost]).
 func Getgroups() ([]int, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outsideCall("getgroups")
 	}
 	return os.Getgroups()
@@ -318,7 +319,7 @@ func Getuid() int {
 // host's process. Outside of hosts, in a simulation build it gets an error that
 // says so ([sched.ErrNotOnHost]).
 func Getwd() (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", outsideCall("getwd")
 	}
 	return os.Getwd()
@@ -328,7 +329,7 @@ func Getwd() (string, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Hostname() (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", outsideCall("hostname")
 	}
 	return os.Hostname()
@@ -363,7 +364,7 @@ func IsTimeout(err error) bool {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Lchown(name string, uid int, gid int) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("lchown", name)
 	}
 	return os.Lchown(name, uid, gid)
@@ -373,7 +374,7 @@ func Lchown(name string, uid int, gid int) error {
 // of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Link(oldname string, newname string) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outsideLink("link", oldname, newname)
 	}
 	return os.Link(oldname, newname)
@@ -389,7 +390,7 @@ func LookupEnv(key string) (string, bool) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Lstat(name string) (FileInfo, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("lstat", name)
 	}
 	return os.Lstat(name)
@@ -399,7 +400,7 @@ func Lstat(name string) (FileInfo, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Mkdir(name string, perm FileMode) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("mkdir", name)
 	}
 	return os.Mkdir(name, perm)
@@ -409,7 +410,7 @@ func Mkdir(name string, perm FileMode) error {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func MkdirAll(path string, perm FileMode) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("mkdir", path)
 	}
 	return os.MkdirAll(path, perm)
@@ -419,7 +420,7 @@ func MkdirAll(path string, perm FileMode) error {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func MkdirTemp(dir string, pattern string) (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", outside("mkdirtemp", pattern)
 	}
 	return os.MkdirTemp(dir, pattern)
@@ -440,7 +441,7 @@ func NewSyscallError(syscall string, err error) error {
 // of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Open(name string) (*File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("open", name)
 	}
 	return os.Open(name)
@@ -450,7 +451,7 @@ func Open(name string) (*File, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func OpenFile(name string, flag int, perm FileMode) (*File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("open", name)
 	}
 	return os.OpenFile(name, flag, perm)
@@ -460,7 +461,7 @@ func OpenFile(name string, flag int, perm FileMode) (*File, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func OpenInRoot(dir string, name string) (*File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("openat", name)
 	}
 	return os.OpenInRoot(dir, name)
@@ -470,7 +471,7 @@ func OpenInRoot(dir string, name string) (*File, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func OpenRoot(name string) (*Root, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("open", name)
 	}
 	return os.OpenRoot(name)
@@ -480,7 +481,7 @@ func OpenRoot(name string) (*Root, error) {
 // hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Pipe() (*File, *File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, nil, outsideCall("pipe2")
 	}
 	return os.Pipe()
@@ -490,7 +491,7 @@ func Pipe() (*File, *File, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ReadDir(name string) ([]DirEntry, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("open", name)
 	}
 	return os.ReadDir(name)
@@ -500,7 +501,7 @@ func ReadDir(name string) ([]DirEntry, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ReadFile(name string) ([]byte, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("open", name)
 	}
 	return os.ReadFile(name)
@@ -510,7 +511,7 @@ func ReadFile(name string) ([]byte, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Readlink(name string) (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", outside("readlink", name)
 	}
 	return os.Readlink(name)
@@ -520,7 +521,7 @@ func Readlink(name string) (string, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Remove(name string) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("remove", name)
 	}
 	return os.Remove(name)
@@ -530,7 +531,7 @@ func Remove(name string) error {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func RemoveAll(path string) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("RemoveAll", path)
 	}
 	return os.RemoveAll(path)
@@ -540,7 +541,7 @@ func RemoveAll(path string) error {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Rename(oldpath string, newpath string) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outsideLink("rename", oldpath, newpath)
 	}
 	return os.Rename(oldpath, newpath)
@@ -561,7 +562,7 @@ func Setenv(key string, value string) error {
 // it gets an error. Outside of hosts, in a simulation build it gets an error
 // that says so ([sched.ErrNotOnHost]).
 func StartProcess(name string, argv []string, attr *ProcAttr) (*Process, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("fork/exec", name)
 	}
 	return os.StartProcess(name, argv, attr)
@@ -571,7 +572,7 @@ func StartProcess(name string, argv []string, attr *ProcAttr) (*Process, error) 
 // of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Stat(name string) (FileInfo, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("stat", name)
 	}
 	return os.Stat(name)
@@ -581,7 +582,7 @@ func Stat(name string) (FileInfo, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Symlink(oldname string, newname string) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outsideLink("symlink", oldname, newname)
 	}
 	return os.Symlink(oldname, newname)
@@ -597,7 +598,7 @@ func TempDir() string {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Truncate(name string, size int64) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("truncate", name)
 	}
 	return os.Truncate(name, size)
@@ -631,7 +632,7 @@ func UserHomeDir() (string, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func WriteFile(name string, data []byte, perm FileMode) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return outside("open", name)
 	}
 	return os.WriteFile(name, data, perm)

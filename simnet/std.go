@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/dstkit/dst/internal/dropin/guard"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -170,7 +171,7 @@ func CIDRMask(ones int, bits int) IPMask {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Dial(network string, address string) (Conn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("dial", network, written(network, address))
 	}
 	return net.Dial(network, address)
@@ -180,7 +181,7 @@ func Dial(network string, address string) (Conn, error) {
 // error. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func DialIP(network string, laddr *IPAddr, raddr *IPAddr) (*IPConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("dial", network, known(raddr))
 	}
 	return net.DialIP(network, laddr, raddr)
@@ -190,7 +191,7 @@ func DialIP(network string, laddr *IPAddr, raddr *IPAddr) (*IPConn, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func DialTCP(network string, laddr *TCPAddr, raddr *TCPAddr) (*TCPConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("dial", network, known(raddr))
 	}
 	return net.DialTCP(network, laddr, raddr)
@@ -200,7 +201,7 @@ func DialTCP(network string, laddr *TCPAddr, raddr *TCPAddr) (*TCPConn, error) {
 // network. The time is the host's. Outside of hosts, in a simulation build it
 // gets an error that says so ([sched.ErrNotOnHost]).
 func DialTimeout(network string, address string, timeout time.Duration) (Conn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("dial", network, written(network, address))
 	}
 	return net.DialTimeout(network, address, timeout)
@@ -210,7 +211,7 @@ func DialTimeout(network string, address string, timeout time.Duration) (Conn, e
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func DialUDP(network string, laddr *UDPAddr, raddr *UDPAddr) (*UDPConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("dial", network, known(raddr))
 	}
 	return net.DialUDP(network, laddr, raddr)
@@ -220,7 +221,7 @@ func DialUDP(network string, laddr *UDPAddr, raddr *UDPAddr) (*UDPConn, error) {
 // host. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func DialUnix(network string, laddr *UnixAddr, raddr *UnixAddr) (*UnixConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("dial", network, known(raddr))
 	}
 	return net.DialUnix(network, laddr, raddr)
@@ -230,7 +231,7 @@ func DialUnix(network string, laddr *UnixAddr, raddr *UnixAddr) (*UnixConn, erro
 // host's. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func FileConn(f *os.File) (Conn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("file", "file+net", nil)
 	}
 	return net.FileConn(f)
@@ -240,7 +241,7 @@ func FileConn(f *os.File) (Conn, error) {
 // of that host's. Outside of hosts, in a simulation build it gets an error that
 // says so ([sched.ErrNotOnHost]).
 func FileListener(f *os.File) (Listener, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("file", "file+net", nil)
 	}
 	return net.FileListener(f)
@@ -250,7 +251,7 @@ func FileListener(f *os.File) (Listener, error) {
 // one of that host's. Outside of hosts, in a simulation build it gets an error
 // that says so ([sched.ErrNotOnHost]).
 func FilePacketConn(f *os.File) (PacketConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("file", "file+net", nil)
 	}
 	return net.FilePacketConn(f)
@@ -270,7 +271,7 @@ func IPv4Mask(a byte, b byte, c byte, d byte) IPMask {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func InterfaceAddrs() ([]Addr, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("route", "ip+net", nil)
 	}
 	return net.InterfaceAddrs()
@@ -280,7 +281,7 @@ func InterfaceAddrs() ([]Addr, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func InterfaceByIndex(index int) (*Interface, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("route", "ip+net", nil)
 	}
 	return net.InterfaceByIndex(index)
@@ -290,7 +291,7 @@ func InterfaceByIndex(index int) (*Interface, error) {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func InterfaceByName(name string) (*Interface, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("route", "ip+net", nil)
 	}
 	return net.InterfaceByName(name)
@@ -300,7 +301,7 @@ func InterfaceByName(name string) (*Interface, error) {
 // hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Interfaces() ([]Interface, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("route", "ip+net", nil)
 	}
 	return net.Interfaces()
@@ -315,7 +316,7 @@ func JoinHostPort(host string, port string) string {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Listen(network string, address string) (Listener, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, written(network, address))
 	}
 	return net.Listen(network, address)
@@ -325,7 +326,7 @@ func Listen(network string, address string) (Listener, error) {
 // error. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ListenIP(network string, laddr *IPAddr) (*IPConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, known(laddr))
 	}
 	return net.ListenIP(network, laddr)
@@ -335,7 +336,7 @@ func ListenIP(network string, laddr *IPAddr) (*IPConn, error) {
 // the simulated network. Outside of hosts, in a simulation build it gets an
 // error that says so ([sched.ErrNotOnHost]).
 func ListenMulticastUDP(network string, ifi *Interface, gaddr *UDPAddr) (*UDPConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, known(gaddr))
 	}
 	return net.ListenMulticastUDP(network, ifi, gaddr)
@@ -345,7 +346,7 @@ func ListenMulticastUDP(network string, ifi *Interface, gaddr *UDPAddr) (*UDPCon
 // network. Outside of hosts, in a simulation build it gets an error that says
 // so ([sched.ErrNotOnHost]).
 func ListenPacket(network string, address string) (PacketConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, written(network, address))
 	}
 	return net.ListenPacket(network, address)
@@ -355,7 +356,7 @@ func ListenPacket(network string, address string) (PacketConn, error) {
 // network. Outside of hosts, in a simulation build it gets an error that says
 // so ([sched.ErrNotOnHost]).
 func ListenTCP(network string, laddr *TCPAddr) (*TCPListener, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, known(laddr))
 	}
 	return net.ListenTCP(network, laddr)
@@ -365,7 +366,7 @@ func ListenTCP(network string, laddr *TCPAddr) (*TCPListener, error) {
 // network. Outside of hosts, in a simulation build it gets an error that says
 // so ([sched.ErrNotOnHost]).
 func ListenUDP(network string, laddr *UDPAddr) (*UDPConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, known(laddr))
 	}
 	return net.ListenUDP(network, laddr)
@@ -375,7 +376,7 @@ func ListenUDP(network string, laddr *UDPAddr) (*UDPConn, error) {
 // host's. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ListenUnix(network string, laddr *UnixAddr) (*UnixListener, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, known(laddr))
 	}
 	return net.ListenUnix(network, laddr)
@@ -385,7 +386,7 @@ func ListenUnix(network string, laddr *UnixAddr) (*UnixListener, error) {
 // that host's. Outside of hosts, in a simulation build it gets an error that
 // says so ([sched.ErrNotOnHost]).
 func ListenUnixgram(network string, laddr *UnixAddr) (*UnixConn, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, outside("listen", network, known(laddr))
 	}
 	return net.ListenUnixgram(network, laddr)
@@ -395,7 +396,7 @@ func ListenUnixgram(network string, laddr *UnixAddr) (*UnixConn, error) {
 // /etc/hosts and the simulated name server. Outside of hosts, in a simulation
 // build it gets an error that says so ([sched.ErrNotOnHost]).
 func LookupAddr(addr string) ([]string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, unknown(addr)
 	}
 	return net.LookupAddr(addr)
@@ -405,7 +406,7 @@ func LookupAddr(addr string) ([]string, error) {
 // /etc/hosts and the simulated name server. Outside of hosts, in a simulation
 // build it gets an error that says so ([sched.ErrNotOnHost]).
 func LookupCNAME(host string) (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", unknown(host)
 	}
 	return net.LookupCNAME(host)
@@ -416,7 +417,7 @@ func LookupCNAME(host string) (string, error) {
 // build a call that needs more than its arguments gets an error that says so
 // ([sched.ErrNotOnHost]).
 func LookupHost(host string) ([]string, error) {
-	if sched.Simulated && !sched.OnHost() && !isIP(host) {
+	if sched.Simulated && guard.Refuses() && !isIP(host) {
 		return nil, unknown(host)
 	}
 	return net.LookupHost(host)
@@ -427,7 +428,7 @@ func LookupHost(host string) ([]string, error) {
 // that needs more than its arguments gets an error that says so
 // ([sched.ErrNotOnHost]).
 func LookupIP(host string) ([]IP, error) {
-	if sched.Simulated && !sched.OnHost() && !isIP(host) {
+	if sched.Simulated && guard.Refuses() && !isIP(host) {
 		return nil, unknown(host)
 	}
 	return net.LookupIP(host)
@@ -437,7 +438,7 @@ func LookupIP(host string) ([]IP, error) {
 // and the simulated name server. Outside of hosts, in a simulation build it
 // gets an error that says so ([sched.ErrNotOnHost]).
 func LookupMX(name string) ([]*MX, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, unknown(name)
 	}
 	return net.LookupMX(name)
@@ -447,7 +448,7 @@ func LookupMX(name string) ([]*MX, error) {
 // and the simulated name server. Outside of hosts, in a simulation build it
 // gets an error that says so ([sched.ErrNotOnHost]).
 func LookupNS(name string) ([]*NS, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, unknown(name)
 	}
 	return net.LookupNS(name)
@@ -458,7 +459,7 @@ func LookupNS(name string) ([]*NS, error) {
 // simulation build a call that needs more than its arguments gets an error that
 // says so ([sched.ErrNotOnHost]).
 func LookupPort(network string, service string) (int, error) {
-	if sched.Simulated && !sched.OnHost() && !isPort(service) {
+	if sched.Simulated && guard.Refuses() && !isPort(service) {
 		return 0, unknown(network + "/" + service)
 	}
 	return net.LookupPort(network, service)
@@ -468,7 +469,7 @@ func LookupPort(network string, service string) (int, error) {
 // /etc/hosts and the simulated name server. Outside of hosts, in a simulation
 // build it gets an error that says so ([sched.ErrNotOnHost]).
 func LookupSRV(service string, proto string, name string) (string, []*SRV, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", nil, unknown(name)
 	}
 	return net.LookupSRV(service, proto, name)
@@ -478,7 +479,7 @@ func LookupSRV(service string, proto string, name string) (string, []*SRV, error
 // /etc/hosts and the simulated name server. Outside of hosts, in a simulation
 // build it gets an error that says so ([sched.ErrNotOnHost]).
 func LookupTXT(name string) ([]string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, unknown(name)
 	}
 	return net.LookupTXT(name)
@@ -509,7 +510,7 @@ func Pipe() (Conn, Conn) {
 // build a call that needs more than its arguments gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ResolveIPAddr(network string, address string) (*IPAddr, error) {
-	if sched.Simulated && !sched.OnHost() && !isHost(address) {
+	if sched.Simulated && guard.Refuses() && !isHost(address) {
 		return nil, unknown(address)
 	}
 	return net.ResolveIPAddr(network, address)
@@ -520,7 +521,7 @@ func ResolveIPAddr(network string, address string) (*IPAddr, error) {
 // simulation build a call that needs more than its arguments gets an error that
 // says so ([sched.ErrNotOnHost]).
 func ResolveTCPAddr(network string, address string) (*TCPAddr, error) {
-	if sched.Simulated && !sched.OnHost() && !isHostPort(address) {
+	if sched.Simulated && guard.Refuses() && !isHostPort(address) {
 		return nil, unknown(address)
 	}
 	return net.ResolveTCPAddr(network, address)
@@ -531,7 +532,7 @@ func ResolveTCPAddr(network string, address string) (*TCPAddr, error) {
 // simulation build a call that needs more than its arguments gets an error that
 // says so ([sched.ErrNotOnHost]).
 func ResolveUDPAddr(network string, address string) (*UDPAddr, error) {
-	if sched.Simulated && !sched.OnHost() && !isHostPort(address) {
+	if sched.Simulated && guard.Refuses() && !isHostPort(address) {
 		return nil, unknown(address)
 	}
 	return net.ResolveUDPAddr(network, address)

@@ -17,6 +17,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // testModules runs go test. Unlike the go command, it follows directories and patterns into the
@@ -24,7 +25,7 @@ import (
 func testModules(args []string, stderr io.Writer, watch *gocmd.Watch) error {
 	line, err := gocmd.Syntax{Verb: "test"}.Parse(args)
 	if err != nil { // the go command decides
-		return program.Test(args, stderr, watch)
+		return program.Test(args, programs.Swap, stderr, watch)
 	}
 	dir := cmp.Or(line.Chdir().Flags().Value("C"), ".")
 	abs, err := filepath.Abs(dir)
@@ -140,7 +141,7 @@ func testModule(dir string, args []string, stderr io.Writer, watch *gocmd.Watch)
 			return err
 		}
 	}
-	return program.Test(args, stderr, watch)
+	return program.Test(args, programs.Swap, stderr, watch)
 }
 
 // isolate hides -mod=vendor in GOFLAGS from a separate test module that has no vendor directory. The

@@ -51,7 +51,7 @@ func dispatch(args []string, stdout, stderr io.Writer) error {
 	}
 	name, rest := args[0], args[1:]
 	if gocmd.Known(name) {
-		return program.Forward(name, rest, stderr)
+		return program.Forward(name, rest, programs.Swap, stderr)
 	}
 	switch name {
 	case "help", "-h", "-help", "--help":

@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/dropin"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/swap"
+	"github.com/dstkit/dst/internal/swap/load"
 )
 
 const swapUsage = `usage: dstrewrite swap [-d | -w | -u] [-n] [-tag dst] [packages]
@@ -28,6 +29,11 @@ a twin: a copy that imports dst's drop-in packages and replaces the file in tagg
 	-tag t	the build tag of the twins, also used in their names (default dst)
 
 The default is -n.
+
+To swap in one build only, without writing a file, give that build the tag dstswap:
+
+	go test -tags dst,dstswap ./...
+	dstrewrite test -tags dstswap ./...
 `
 
 // runSwap is the command swap.
@@ -64,9 +70,9 @@ func runSwap(args []string, stdout, stderr io.Writer) error {
 	var plan *swap.Plan
 	var err error
 	if *undo {
-		plan, err = swap.Undo("", patterns)
+		plan, err = load.Undo("", patterns)
 	} else {
-		plan, err = swap.Swap("", *tag, patterns)
+		plan, err = load.Swap("", *tag, patterns)
 	}
 	if err != nil {
 		return fmt.Errorf("swap: %w", err)

@@ -114,7 +114,10 @@ func (p *Package) Generate(std *types.Package, names []string, constraint string
 		fmt.Fprintf(&file, "\t%q\n", path)
 	}
 	if own != nil {
-		fmt.Fprintf(&file, "\n\t%q\n", own[0])
+		file.WriteString("\n")
+	}
+	for _, path := range own {
+		fmt.Fprintf(&file, "\t%q\n", path)
 	}
 	file.WriteString(")\n")
 	file.Write(g.out.Bytes())
@@ -235,6 +238,7 @@ func (g *generator) function(f *types.Func) error {
 			return fmt.Errorf("%s.%s cannot be refused: it returns no error", g.p.Std, f.Name())
 		}
 		g.imports[Module+"/sched"] = true
+		g.imports[Module+"/internal/dropin/guard"] = true
 		for _, path := range g.p.imports {
 			g.imports[path] = true
 		}
@@ -243,7 +247,7 @@ func (g *generator) function(f *types.Func) error {
 			when = " && " + rule.when
 		}
 		zeros[len(zeros)-1] = rule.err
-		fmt.Fprintf(&g.out, "\tif sched.Simulated && !sched.OnHost()%s {\n\t\treturn %s\n\t}\n", when, strings.Join(zeros, ", "))
+		fmt.Fprintf(&g.out, "\tif sched.Simulated && guard.Refuses()%s {\n\t\treturn %s\n\t}\n", when, strings.Join(zeros, ", "))
 	}
 	call := g.p.Name + "." + f.Name()
 	if typeArgs != nil {

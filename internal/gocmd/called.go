@@ -17,9 +17,12 @@ import (
 func TestCommand() string { return testCommand(nil) }
 
 // Command returns how this program would be called with other arguments.
-func Command(args ...string) string {
+func Command(args ...string) string { return shellWords(append(Called(), args...)) }
+
+// shellWords returns a command as it is typed in a shell.
+func shellWords(args []string) string {
 	var words []string
-	for _, w := range append(Called(), args...) {
+	for _, w := range args {
 		words = append(words, rerun.Word(w))
 	}
 	return strings.Join(words, " ")
@@ -51,9 +54,26 @@ func parentArgs() []string {
 		return words
 	}
 	// The output of ps has no quotes, so only the words before our own arguments are split.
-	out, _ := Output(exec.Command("ps", "-ww", "-o", "args=", "-p", strconv.Itoa(os.Getppid())))
-	if command, ok := strings.CutSuffix(strings.TrimSuffix(string(out), "\n"), strings.Join(os.Args[1:], " ")); ok {
+	if command, ok := strings.CutSuffix(parentCommand(), strings.Join(os.Args[1:], " ")); ok {
 		return append(strings.Fields(command), os.Args[1:]...)
 	}
 	return nil
+}
+
+// parentCommand returns the command line of the parent process as ps prints it, or "".
+func parentCommand() string {
+	out, _ := Output(exec.Command("ps", "-ww", "-o", "args=", "-p", strconv.Itoa(os.Getppid())))
+	return strings.TrimSuffix(string(out), "\n")
+}
+
+// ParentFlags returns the flags of the go test that has started this process, on a system without
+// /proc. A value ends at its first space.
+func ParentFlags() (flags Flags) {
+	words := strings.Fields(os.Getenv("GOFLAGS") + " " + parentCommand())
+	for i := range words {
+		if t, isFlag := (Syntax{Verb: "test"}).next(words[i:]); isFlag && t.kind == goFlag {
+			flags = append(flags, t.Flag)
+		}
+	}
+	return flags
 }

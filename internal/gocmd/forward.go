@@ -13,19 +13,23 @@ import (
 	"github.com/dstkit/dst/internal/seam"
 )
 
+// A Wrapper prepares files for a go command, such as the overlay that swaps imports. It calls run with
+// the flags and variables that name them, and may add to stderr why the command has failed.
+type Wrapper func(inv *Invocation, stderr io.Writer, run func(flags, env []string) error) error
+
 // Forward runs a go command with the simulation's flags and, where the system
 // allows it, becomes that command: signals and exit code then need no care. The exception is
 // go test, after which there may be notices to print.
-func (p Program) Forward(command string, args []string, stderr io.Writer) error {
-	return p.forward(command, args, stderr, nil)
+func (p Program) Forward(command string, args []string, wrapper Wrapper, stderr io.Writer) error {
+	return p.forward(command, args, wrapper, stderr, nil)
 }
 
 // Test is like Forward for go test. It adds the outcome to a watch, unless that is nil.
-func (p Program) Test(args []string, stderr io.Writer, watch *Watch) error {
-	return p.forward("test", args, stderr, watch)
+func (p Program) Test(args []string, wrapper Wrapper, stderr io.Writer, watch *Watch) error {
+	return p.forward("test", args, wrapper, stderr, watch)
 }
 
-func (p Program) forward(command string, args []string, stderr io.Writer, watch *Watch) error {
+func (p Program) forward(command string, args []string, wrapper Wrapper, stderr io.Writer, watch *Watch) error {
 	line := parse(command, args)
 	dir := line.Chdir().Flags().Value("C")
 	t, tree, err := Prepare(dir, stderr)
@@ -55,21 +59,38 @@ func (p Program) forward(command string, args []string, stderr io.Writer, watch 
 	if err != nil {
 		return err
 	}
-	argv := append([]string{t.Go(), command}, line.Words()...)
-
-	race := slices.Concat(inherited, line.Flags()).Value("race") == "true"
-	if command != "list" && tree.FirstBuild(t.GOCACHE, race) {
-		with := ""
-		if race {
-			with = " with the race detector"
+	inv, err := invocationFor(t, tree, command, inherited, line)
+	if err != nil {
+		return err
+	}
+	if command != "list" {
+		p.announce(t, tree, inv.Flags, stderr)
+	}
+	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(line.Chdir().Words())}, variable{rerun.Terminal, terminal(ownProcess)})
+	return wrapper(inv, stderr, func(flags, env []string) error {
+		argv := append([]string{t.Go(), command}, line.override(flags...).Words()...)
+		vars := append(vars, variables(env)...)
+		switch {
+		case command == "test":
+			return runTests(argv, vars, stderr, watch)
+		case flags != nil: // their files have to be removed afterward
+			return runChild(argv, environ(vars), os.Stdout)
 		}
-		fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; with the simulator, a minute or two on two cores)\n", p, t.Version, with)
+		return become(argv, environ(vars))
+	})
+}
+
+// announce says so if a build with some flags has to compile the standard library.
+func (p Program) announce(t *seam.Toolchain, tree *seam.Tree, flags Flags, stderr io.Writer) {
+	race := flags.Value("race") == "true"
+	if !tree.FirstBuild(t.GOCACHE, race) {
+		return
 	}
-	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(line.Chdir().Words())}, variable{rerun.Terminal, terminal()})
-	if command == "test" {
-		return runTests(argv, vars, stderr, watch)
+	with := ""
+	if race {
+		with = " with the race detector"
 	}
-	return become(argv, environ(vars))
+	fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; with the simulator, a minute or two on two cores)\n", p, t.Version, with)
 }
 
 // withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time and -dst.budget.
@@ -101,20 +122,29 @@ func resolveVettool(gocmd, dir, name string) (string, error) {
 	return path, nil
 }
 
-// terminal returns the path of the terminal at which somebody waits for the tests, or "".
-func terminal() string {
+// terminal returns the path of the terminal at which somebody waits for a process, or "".
+func terminal(p Process) string {
 	path := ""
-	for _, f := range []*os.File{os.Stdout, os.Stderr} {
-		info, err := f.Stat()
+	for _, fd := range []int{1, 2} {
+		info, err := os.Stat(p.descriptor(fd))
 		if err != nil || info.Mode()&os.ModeCharDevice == 0 {
 			return "" // it goes to a file, or to another program
 		}
-		path, _ = os.Readlink(fmt.Sprintf("/proc/self/fd/%d", f.Fd()))
+		path, _ = os.Readlink(p.descriptor(fd))
 	}
 	return path
 }
 
 type variable struct{ name, value string }
+
+// variables parses entries of an environment.
+func variables(env []string) (list []variable) {
+	for _, entry := range env {
+		name, value, _ := strings.Cut(entry, "=")
+		list = append(list, variable{name, value})
+	}
+	return list
+}
 
 // pinned is the environment in which every go command uses the toolchain for simulation.
 func pinned(tree *seam.Tree, self string) []variable {

@@ -19,8 +19,11 @@ type Invocation struct {
 	Env   []string // the environment that it was started with
 	Flags Flags    // those of GOFLAGS, then those of the arguments
 
+	Verb     string
 	Packages []string
 	ModCache string // the effective GOMODCACHE
+
+	Process Process // if it is running
 }
 
 // NewInvocation returns the go command that dst test would run in dir, without arguments.
@@ -32,6 +35,14 @@ func NewInvocation(t *seam.Toolchain, tree *seam.Tree, dir string) (*Invocation,
 		return nil, err
 	}
 	return &Invocation{Go: t.Go(), Dir: dir, Env: environ(pinned(tree, executable())), Flags: flags, ModCache: t.GOMODCACHE}, nil
+}
+
+// invocationFor describes the go command that will run a command line, given the flags of GOFLAGS.
+func invocationFor(t *seam.Toolchain, tree *seam.Tree, verb string, inherited Flags, line Line) (*Invocation, error) {
+	dir, err := filepath.Abs(line.Chdir().Flags().Value("C"))
+	inv := &Invocation{Go: t.Go(), Dir: dir, Env: environ(pinned(tree, executable())), Verb: verb, ModCache: t.GOMODCACHE}
+	inv.Flags, inv.Packages = slices.Concat(inherited, line.Flags()), line.Packages()
+	return inv, err
 }
 
 // InvocationOf describes a go command that has not been started.
@@ -59,7 +70,7 @@ func Ancestor() (*Invocation, error) {
 			continue
 		}
 		if verb, line := parseCommand(argv[1:]); Known(verb) || verb == "tool" && !slices.Contains(argv, "link") {
-			return readInvocation(proc, exe, line)
+			return readInvocation(proc, exe, verb, line)
 		}
 	}
 }
@@ -73,7 +84,7 @@ func parseCommand(args []string) (verb string, line Line) {
 	return words[0], parse(words[0], words[1:])
 }
 
-func readInvocation(proc, exe string, line Line) (*Invocation, error) {
+func readInvocation(proc, exe, verb string, line Line) (*Invocation, error) {
 	env, envErr := readStrings(proc + "/environ")
 	dir, dirErr := os.Readlink(proc + "/cwd")
 	// The go command exports its settings to its tools, including those of go env -w.
@@ -82,6 +93,7 @@ func readInvocation(proc, exe string, line Line) (*Invocation, error) {
 		return nil, err
 	}
 	inv := &Invocation{Go: exe, Dir: dir, Env: env, Flags: append(flags, line.Flags()...), Packages: line.Packages(), ModCache: os.Getenv("GOMODCACHE")}
+	inv.Verb, inv.Process = verb, Process(proc)
 	// Like os.Getwd, keep the symbolic links in PWD: file names are part of compiled packages.
 	if resolved, err := filepath.EvalSymlinks(inv.Getenv("PWD")); err == nil && resolved == dir {
 		inv.Dir = inv.Getenv("PWD")

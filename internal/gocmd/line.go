@@ -201,6 +201,15 @@ func (l Line) prepend(flags ...string) Line {
 	return slices.Insert(l, len(l.Chdir()), parse("test", flags)...)
 }
 
+// override adds flags of the go command, in place of those that the line has.
+func (l Line) override(flags ...string) Line {
+	l = slices.Clone(l)
+	for _, f := range parse("test", flags).Flags() {
+		l.edit(f.Name, func(string) string { return f.Value })
+	}
+	return l.prepend(flags...)
+}
+
 // edit changes the values of a flag of the go command. They stay in place, since a flag may be all
 // that separates the packages from the arguments.
 func (l Line) edit(name string, change func(value string) string) {

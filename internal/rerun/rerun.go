@@ -37,6 +37,9 @@ const Terminal = "DST_TERMINAL"
 // Plain is its value in the environment that dst env prints.
 const Plain = "go test"
 
+// Tagged is the variable that is set if the tests were run by go test -tags dst.
+const Tagged = "DST_TAGGED"
+
 // Quote quotes s for a POSIX shell.
 func Quote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 

@@ -7,7 +7,9 @@
 // comment would name the original itself, but without its folder.) The twins are generated files:
 // edit the original.
 //
-// Go/packages finds the packages, and astutil the places to change in the syntax. The change
-// itself is made in the text: everything else stays as it was, formatted or not, and undoing a swap
-// restores each byte.
+// The change is made in the text: everything else stays as it was, formatted or not, and undoing a
+// swap restores each byte.
+//
+// A simulation build uses [Check] to refuse twins that are out of date. With the tag dstswap, it uses
+// [Files] to swap imports in an overlay, and needs no twins.
 package swap

@@ -1,4 +1,4 @@
-package swap
+package swap_test
 
 import (
 	"maps"
@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/dstkit/dst/internal/swap"
+	"github.com/dstkit/dst/internal/swap/load"
 )
 
 // A tree holds the contents of files by name.
@@ -57,9 +60,11 @@ func (files tree) replace(prefix, old, with string) tree {
 	return files
 }
 
-type planner func(dir string, patterns []string) (*Plan, error)
+type planner func(dir string, patterns []string) (*swap.Plan, error)
 
-func swapDst(dir string, patterns []string) (*Plan, error) { return Swap(dir, "dst", patterns) }
+func swapDst(dir string, patterns []string) (*swap.Plan, error) {
+	return load.Swap(dir, "dst", patterns)
+}
 
 // after returns the files as they are once a plan is applied.
 func (files tree) after(t *testing.T, do planner) tree {
@@ -84,12 +89,12 @@ func TestFormat1(t *testing.T) {
 	}{
 		{"current", swapDst, swapped, swapped},
 		{"update", swapDst, swapped.replace("plain.go", "before", "after"), swapped.replace("plain", "before", "after")},
-		{"undo", Undo, swapped, original},
+		{"undo", load.Undo, swapped, original},
 		{"checked out with CRLF", swapDst, crlf, crlf},
 		{"checked out with LF", swapDst, lf, lf},
 		{"saved with a BOM", swapDst, bom, bom},
-		{"undo with CRLF", Undo, crlf, original.replace("plain", "\n", "\r\n")},
-		{"odd names", Undo, odd.after(t, swapDst), odd},
+		{"undo with CRLF", load.Undo, crlf, original.replace("plain", "\n", "\r\n")},
+		{"odd names", load.Undo, odd.after(t, swapDst), odd},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if diff := cmp.Diff(c.want, c.from.after(t, c.do)); diff != "" {
@@ -116,10 +121,50 @@ func TestUnreadable(t *testing.T) {
 		{swapped, "p/typo/...", `no packages match "p/typo/..."`},
 	} {
 		dir := c.files.module(t)
-		for _, do := range []planner{swapDst, Undo} {
+		for _, do := range []planner{swapDst, load.Undo} {
 			if _, err := do(dir, []string{".", c.pattern}); err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want an error with %q", err, c.want)
 			}
 		}
+	}
+}
+
+func TestCheck(t *testing.T) {
+	swapped := readTree(t, v1Swapped)
+	with := func(name, text string) tree {
+		files := maps.Clone(swapped)
+		files[name] = text
+		maps.DeleteFunc(files, func(_, text string) bool { return text == "" })
+		return files
+	}
+	edited := swapped.replace("plain.go", "before", "after")
+	for _, c := range []struct {
+		name  string
+		files tree
+		tag   string
+		found bool
+		want  string // in the error
+	}{
+		{name: "current", files: swapped, tag: "dst", found: true},
+		{name: "checked out with CRLF", files: swapped.replace("plain", "\n", "\r\n"), tag: "dst", found: true},
+		{name: "a new file", files: with("new.go", "package p\n\nimport _ \"os\"\n"), tag: "dst", found: true},
+		{name: "a new file that cannot be swapped", files: with("gen.go", "//go:build ignore\n\n{{.}}"), tag: "dst", found: true},
+		{name: "not swapped", files: readTree(t, v1Original), tag: "dst"},
+		{name: "not in the build", files: edited, tag: "other"},
+		{name: "original edited", files: edited, tag: "dst", want: "plain_dst.go"},
+		{name: "twin edited", files: swapped.replace("plain_dst.go", "before", "after"), tag: "dst", want: "plain_dst.go"},
+		{name: "original broken", files: with("plain.go", swapped["plain.go"]+"}"), tag: "dst", want: "plain_dst.go"},
+		{name: "original removed", files: with("plain.go", ""), tag: "dst", want: "plain_dst.go"},
+		{name: "twin removed", files: with("plain_dst.go", ""), tag: "dst", want: "plain_dst.go"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			found, err := swap.Check(c.files.module(t), []string{"netgo", c.tag})
+			switch {
+			case c.want == "" && (err != nil || found != c.found):
+				t.Errorf("got %v and %v, want %v and no error", found, err, c.found)
+			case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
+				t.Errorf("got %v, want an error with %q", err, c.want)
+			}
+		})
 	}
 }

@@ -1,6 +1,7 @@
 package swap
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,4 +41,12 @@ var tagRE = regexp.MustCompile(`^[a-z][a-z0-9]*$`)
 // validTag reports whether a tag can be part of a file's name.
 func validTag(tag string) bool {
 	return tagRE.MatchString(tag) && tag != "test" && !slices.Contains(knownOS, tag) && !slices.Contains(knownArch, tag)
+}
+
+// CheckTag returns an error if twins cannot have a tag.
+func CheckTag(tag string) error {
+	if !validTag(tag) {
+		return fmt.Errorf("tag %q: expected small letters and digits, and no word that is a build constraint in a file's name (linux, amd64, test)", tag)
+	}
+	return nil
 }

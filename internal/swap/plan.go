@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/tools/go/packages"
-
 	"github.com/dstkit/dst/internal/dropin"
 )
 
@@ -41,156 +39,32 @@ func (r Refusal) Error() string {
 	return "nothing was changed:\n\t" + strings.Join(r, "\n\t")
 }
 
-// Swap plans the swap of all packages that the patterns name, from a folder.
-func Swap(dir, tag string, patterns []string) (*Plan, error) {
-	if !validTag(tag) {
-		return nil, fmt.Errorf("tag %q: expected small letters and digits, and no word that is a build constraint in a file's name (linux, amd64, test)", tag)
-	}
-	list, err := load(dir, patterns)
+// Swap adds the swap of the package in dir to the plan, and returns the drop-ins that it then imports.
+// The error is a [Refusal] if the fault is in the package's files.
+func (p *Plan) Swap(dir, tag string) ([]*dropin.Package, error) {
+	f, err := readFolder(dir)
 	if err != nil {
 		return nil, err
 	}
-	var (
-		plan    Plan
-		refused Refusal
-		wanted  = map[string][]*dropin.Package{} // by the folder of the module
-		modules = map[string]string{}
-	)
-	for _, p := range list {
-		if p.Module.Path == dropin.Module {
-			below, err := isBelow(p)
-			if err != nil {
-				return nil, err
-			}
-			if below {
-				refused = append(refused, p.PkgPath+": the drop-in packages import it")
-				continue
-			}
-		}
-		f, err := readFolder(p.Dir)
-		if err != nil {
-			return nil, err
-		}
-		used, problems := f.swap(&plan, tag)
-		refused = append(refused, problems...)
-		wanted[p.Module.Dir] = append(wanted[p.Module.Dir], used...)
-		modules[p.Module.Dir] = p.Module.Path
-	}
-	if refused != nil {
-		return nil, refused
-	}
-	for _, dir := range slices.Sorted(maps.Keys(modules)) {
-		ok, err := requires(dir, wanted[dir])
-		if err != nil {
-			return nil, err
-		}
-		if !ok {
-			plan.Missing = append(plan.Missing, modules[dir])
-		}
-	}
-	plan.sort()
-	return &plan, nil
+	used, refused := f.swap(p, tag)
+	return used, refusal(refused)
 }
 
-// Undo plans the undoing of all swaps in the packages that the patterns name.
-func Undo(dir string, patterns []string) (*Plan, error) {
-	list, err := load(dir, patterns)
+// Undo adds the undoing of all swaps of the package in dir to the plan.
+func (p *Plan) Undo(dir string) error {
+	f, err := readFolder(dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var plan Plan
-	var refused Refusal
-	for _, p := range list {
-		f, err := readFolder(p.Dir)
-		if err != nil {
-			return nil, err
-		}
-		refused = append(refused, f.undo(&plan)...)
-	}
-	if refused != nil {
-		return nil, refused
-	}
-	plan.sort()
-	return &plan, nil
+	return refusal(f.undo(p))
 }
 
-func (p *Plan) sort() {
-	slices.SortFunc(p.Changes, func(a, b Change) int { return strings.Compare(a.Path, b.Path) })
-}
-
-// load finds the packages, which have to be in a main module.
-//
-//dst:ignore wallclock,escape it asks the go command
-func load(dir string, patterns []string) ([]*packages.Package, error) {
-	list, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedFiles | packages.NeedModule, Dir: dir}, patterns...)
-	if err != nil {
-		return nil, err
+// refusal returns a [Refusal], or nil if there are no reasons.
+func refusal(reasons []string) error {
+	if reasons == nil {
+		return nil
 	}
-	var refused Refusal
-	for _, p := range list {
-		errs := slices.DeleteFunc(slices.Clone(p.Errors), func(e packages.Error) bool {
-			// A package for another system, or one with nothing but tests. It is swapped, too.
-			return p.Dir != "" && (strings.Contains(e.Msg, "build constraints exclude all Go files") || strings.Contains(e.Msg, "no non-test Go files"))
-		})
-		switch {
-		case len(errs) > 0:
-			for _, e := range errs {
-				refused = append(refused, e.Error())
-			}
-		case p.Module == nil:
-			refused = append(refused, p.PkgPath+": it is in no module")
-		case !p.Module.Main:
-			refused = append(refused, p.PkgPath+": it is in module "+p.Module.Path+", a dependency; only the packages of your own module can be written to")
-		}
-	}
-	if refused != nil {
-		return nil, refused
-	}
-	if len(list) == 0 {
-		return nil, fmt.Errorf("no packages match %q: check the path and the build tags", strings.Join(patterns, " "))
-	}
-	for _, pattern := range patterns {
-		// The go command only warns about a wildcard that matches nothing.
-		if len(patterns) > 1 && strings.Contains(pattern, "...") {
-			if _, err := load(dir, []string{pattern}); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return list, nil
-}
-
-// isBelow reports whether a drop-in package imports p.
-func isBelow(p *packages.Package) (bool, error) {
-	var paths []string
-	for _, d := range dropin.Packages {
-		paths = append(paths, d.Path)
-	}
-	list, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps, Dir: p.Dir}, paths...) //dst:ignore wallclock,escape it asks the go command
-	if err != nil {
-		return false, err
-	}
-	below := false
-	packages.Visit(list, nil, func(q *packages.Package) { below = below || q.PkgPath == p.PkgPath })
-	return below, nil
-}
-
-// requires reports whether a module can import the drop-ins.
-func requires(dir string, dropins []*dropin.Package) (bool, error) {
-	if len(dropins) == 0 {
-		return true, nil
-	}
-	var paths []string
-	for _, p := range dropins {
-		if !slices.Contains(paths, p.Path) {
-			paths = append(paths, p.Path)
-		}
-	}
-	list, err := packages.Load(&packages.Config{Mode: packages.NeedName, Dir: dir}, paths...) //dst:ignore wallclock,escape it asks the go command
-	if err != nil {
-		return false, err
-	}
-	return !slices.ContainsFunc(list, func(p *packages.Package) bool { return len(p.Errors) > 0 }), nil
+	return Refusal(reasons)
 }
 
 // A folder has the Go files of one package, for all systems, and its tests.

@@ -12,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/tools/go/ast/astutil"
-
 	"github.com/dstkit/dst/internal/dropin"
 )
 
@@ -86,18 +84,18 @@ type twin struct {
 	dropins []*dropin.Package
 }
 
-// makeTwin makes the twin of a file that is not marked; nil if it imports nothing that
-// has a drop-in. Names are the top-level names of the package.
-func makeTwin(name string, src []byte, tag string, names map[string]bool) (*twin, error) {
+// rewrite returns a file with its imports swapped, and the drop-ins that it then imports, which may
+// be none. Each line keeps its number. Names are the top-level names of the package.
+func rewrite(name string, src []byte, names map[string]bool) ([]byte, []*dropin.Package, error) {
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, name, src, parser.ParseComments)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var (
-		t     twin
-		edits []edit
-		vars  = map[string]bool{} // variables that programs assign to, as the file writes them: os.Stdout
+		dropins []*dropin.Package
+		edits   []edit
+		vars    = map[string]bool{} // variables that programs assign to, as the file writes them: os.Stdout
 	)
 	replace := func(from, to token.Pos, text string) {
 		edits = append(edits, edit{fset.PositionFor(from, false).Offset, fset.PositionFor(to, false).Offset, text})
@@ -108,14 +106,14 @@ func makeTwin(name string, src []byte, tag string, names map[string]bool) (*twin
 		if p == nil {
 			continue
 		}
-		t.dropins = append(t.dropins, p)
+		dropins = append(dropins, p)
 		prefix, text := p.Name+".", strconv.Quote(p.Path)
 		switch {
 		case spec.Name == nil:
 			text = p.Name + " " + text
 		case spec.Name.Name == ".":
 			if err := dotImport(p, names); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 			prefix = ""
 		default:
@@ -126,8 +124,8 @@ func makeTwin(name string, src []byte, tag string, names map[string]bool) (*twin
 		}
 		replace(spec.Path.Pos(), spec.Path.End(), text)
 	}
-	if t.dropins == nil {
-		return nil, nil
+	if dropins == nil {
+		return src, nil, nil
 	}
 	eachUse(f, vars, func(x ast.Node) {
 		replace(x.Pos(), x.Pos(), "(*")
@@ -141,9 +139,19 @@ func makeTwin(name string, src []byte, tag string, names map[string]bool) (*twin
 			}
 		}
 	}
+	return apply(src, edits), dropins, nil
+}
 
+// makeTwin makes the twin of a file that is not marked; nil if it imports nothing that
+// has a drop-in. Names are the top-level names of the package.
+func makeTwin(name string, src []byte, tag string, names map[string]bool) (*twin, error) {
+	swapped, dropins, err := rewrite(name, src, names)
+	if err != nil || dropins == nil {
+		return nil, err
+	}
+	t := twin{dropins: dropins}
 	t.marked = mark(src, markLine(name, tag), "!"+tag)
-	t.text = mark(apply(src, edits), twinLine(name, tag), tag)
+	t.text = mark(swapped, twinLine(name, tag), tag)
 	if neat, err := format.Source(src); err == nil && bytes.Equal(neat, src) {
 		// gofmt might sort the changed imports in another way. The lines have to stay where they are.
 		neat, err := format.Source(t.text)
@@ -164,20 +172,22 @@ func eachUse(f *ast.File, vars map[string]bool, found func(ast.Node)) {
 	for _, id := range f.Unresolved {
 		free[id] = true
 	}
-	astutil.Apply(f, func(c *astutil.Cursor) bool {
-		switch n := c.Node().(type) {
+	ast.PreorderStack(f, nil, func(n ast.Node, parents []ast.Node) bool {
+		switch n := n.(type) {
 		case *ast.SelectorExpr:
 			if id, ok := n.X.(*ast.Ident); ok && free[id] && vars[id.Name+"."+n.Sel.Name] {
 				found(n)
 			}
 		case *ast.Ident:
 			// A key may be the field of a struct, which the parser does not know.
-			if _, ok := c.Parent().(*ast.KeyValueExpr); free[n] && vars[n.Name] && !(ok && c.Name() == "Key") {
+			pair, inPair := parents[len(parents)-1].(*ast.KeyValueExpr)
+			isKey := inPair && pair.Key == n
+			if free[n] && vars[n.Name] && !isKey {
 				found(n)
 			}
 		}
 		return true
-	}, nil)
+	})
 }
 
 // dotImport returns an error if a dot import cannot be swapped: the drop-in has more names than the

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"github.com/dstkit/dst/internal/dropin/guard"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -30,7 +31,7 @@ type WalkFunc = filepath.WalkFunc
 // build a call that needs more than its arguments gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Abs(path string) (string, error) {
-	if sched.Simulated && !sched.OnHost() && !filepath.IsAbs(path) {
+	if sched.Simulated && guard.Refuses() && !filepath.IsAbs(path) {
 		return "", &fs.PathError{Op: "getwd", Path: path, Err: sched.ErrNotOnHost}
 	}
 	return filepath.Abs(path)
@@ -55,7 +56,7 @@ func Dir(path string) string {
 // host's disk. Outside of hosts, in a simulation build it gets an error that
 // says so ([sched.ErrNotOnHost]).
 func EvalSymlinks(path string) (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", &fs.PathError{Op: "lstat", Path: path, Err: sched.ErrNotOnHost}
 	}
 	return filepath.EvalSymlinks(path)
@@ -75,7 +76,7 @@ func FromSlash(path string) string {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Glob(pattern string) ([]string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, &fs.PathError{Op: "glob", Path: pattern, Err: sched.ErrNotOnHost}
 	}
 	return filepath.Glob(pattern)
@@ -140,7 +141,7 @@ func VolumeName(path string) string {
 // Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func Walk(root string, fn WalkFunc) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return &fs.PathError{Op: "lstat", Path: root, Err: sched.ErrNotOnHost}
 	}
 	return filepath.Walk(root, fn)
@@ -150,7 +151,7 @@ func Walk(root string, fn WalkFunc) error {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func WalkDir(root string, fn fs.WalkDirFunc) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return &fs.PathError{Op: "lstat", Path: root, Err: sched.ErrNotOnHost}
 	}
 	return filepath.WalkDir(root, fn)

@@ -8,6 +8,7 @@ import (
 	"io/ioutil"
 	"os"
 
+	"github.com/dstkit/dst/internal/dropin/guard"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -30,7 +31,7 @@ func ReadAll(r io.Reader) ([]byte, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ReadDir(dirname string) ([]fs.FileInfo, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, &fs.PathError{Op: "open", Path: dirname, Err: sched.ErrNotOnHost}
 	}
 	return ioutil.ReadDir(dirname)
@@ -40,7 +41,7 @@ func ReadDir(dirname string) ([]fs.FileInfo, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func ReadFile(filename string) ([]byte, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, &fs.PathError{Op: "open", Path: filename, Err: sched.ErrNotOnHost}
 	}
 	return ioutil.ReadFile(filename)
@@ -50,7 +51,7 @@ func ReadFile(filename string) ([]byte, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func TempDir(dir string, pattern string) (string, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return "", &fs.PathError{Op: "mkdirtemp", Path: pattern, Err: sched.ErrNotOnHost}
 	}
 	return ioutil.TempDir(dir, pattern)
@@ -60,7 +61,7 @@ func TempDir(dir string, pattern string) (string, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func TempFile(dir string, pattern string) (*os.File, error) {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return nil, &fs.PathError{Op: "createtemp", Path: pattern, Err: sched.ErrNotOnHost}
 	}
 	return ioutil.TempFile(dir, pattern)
@@ -70,7 +71,7 @@ func TempFile(dir string, pattern string) (*os.File, error) {
 // disk. Outside of hosts, in a simulation build it gets an error that says so
 // ([sched.ErrNotOnHost]).
 func WriteFile(filename string, data []byte, perm fs.FileMode) error {
-	if sched.Simulated && !sched.OnHost() {
+	if sched.Simulated && guard.Refuses() {
 		return &fs.PathError{Op: "open", Path: filename, Err: sched.ErrNotOnHost}
 	}
 	return ioutil.WriteFile(filename, data, perm)

@@ -35,7 +35,7 @@ const (
 	Revisions    Kind = "revisions" // git commits, for dst.Main
 	Versions     Kind = "versions"  // wrappers of module versions, for dst.Main
 	Images       Kind = "images"    // of Host.CacheDir
-	Binaries     Kind = "hunted"    // test binaries, for dst hunt
+	Binaries     Kind = "hunted"    // test binaries, for dst hunt and go test -tags dst
 	Observations Kind = "observed"  // of services, for dst hunt -requests
 	Digests      Kind = "digests"   // of large installed files
 )

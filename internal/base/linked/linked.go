@@ -38,6 +38,19 @@ var TestBuild = func() *debug.BuildInfo {
 	return new(debug.BuildInfo)
 }()
 
+// SwapTag is the build tag that swaps imports for the drop-in packages, in that build alone.
+const SwapTag = "dstswap"
+
+// Setting returns the value of a setting of [TestBuild], or "".
+func Setting(key string) string {
+	for _, s := range TestBuild.Settings {
+		if s.Key == key {
+			return s.Value
+		}
+	}
+	return ""
+}
+
 // Lookup returns the program that an argument of dst.Main refers to, or nil.
 func Lookup(name string) *Program {
 	for _, p := range Programs {

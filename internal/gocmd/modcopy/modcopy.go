@@ -62,6 +62,11 @@ func (c Copy) Workspace(file string) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	return c.workspace(work, file)
+}
+
+// workspace is like Workspace, given the contents of the file.
+func (c Copy) workspace(work *modfile.WorkFile, file string) (Result, error) {
 	root, copied := filepath.Dir(file), filepath.Join(c.Dir, "go.work")
 	result := Result{Env: []string{"GOWORK=" + copied}, Trees: append(c.replacementDirs(root, work.Replace), root)}
 	MoveDirs(work.Use, work.Replace, func(dir string) string { return gocmd.Absolute(root, dir) })

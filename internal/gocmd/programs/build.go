@@ -60,6 +60,10 @@ func build(parent *gocmd.Invocation, req Request) (Response, error) {
 		return Response{}, err
 	}
 	defer b.close()
+	hasTwins, err := b.checkTwins(b.locateAll(req.Swapped))
+	if err != nil || !hasTwins && len(req.Calls) == 0 {
+		return Response{}, err
+	}
 	calls, err := b.locate(req.Calls)
 	if err != nil {
 		return Response{}, err
@@ -74,7 +78,7 @@ func build(parent *gocmd.Invocation, req Request) (Response, error) {
 	for _, p := range programs {
 		builds = append(builds, linked.Build{Names: p.Names, Path: p.Path, Digest: p.digest})
 	}
-	return Response{programs, linked.Bundle(builds)}, errors.Join(programsErr, executablesErr)
+	return Response{Programs: programs, Bundle: linked.Bundle(builds)}, errors.Join(programsErr, executablesErr)
 }
 
 // programs compiles the programs that calls of dst.Main name, in the order of their first names.
@@ -164,11 +168,19 @@ func (b *builder) compile(s source, paths []string) (graph, error) {
 	if err != nil {
 		return nil, err
 	}
+	if b.swaps(s) {
+		if err := b.swapImports(c, paths); err != nil {
+			return nil, err
+		}
+	}
 	covered, err := b.cover(c, s, paths)
 	if err != nil {
 		return nil, err
 	}
 	g, err := c.list(paths, "-deps", "-export")
+	if err == nil && s.version == "" {
+		_, err = b.checkTwins(g.dirs())
+	}
 	for _, path := range covered {
 		if p := g[path]; p != nil {
 			p.covered = true

@@ -19,6 +19,9 @@ type goCommand struct {
 	dir   string
 	env   []string
 	flags []string // build flags
+
+	overlay *gocmd.Overlay // among the flags
+	work    []string       // the part of env that selects a copy of go.work
 }
 
 // command returns the go command for a source, without flags.
@@ -56,6 +59,7 @@ func (b *builder) moduleCommand(s source) (*goCommand, error) {
 	}
 	file, err := overlay.Write()
 	c := b.command(s)
+	c.overlay, c.work = overlay, modules.Env
 	c.env = append(c.env, modules.Env...)
 	c.flags = slices.Concat(modules.Flags, []string{"-overlay=" + file})
 	return c, err

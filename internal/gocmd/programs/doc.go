@@ -12,5 +12,7 @@
 // A program of dst.Executable shares nothing with the test. The unpatched toolchain compiles and
 // links it, and the test binary contains the result as data.
 //
+// The linker also names the packages that may have twins of dstrewrite swap, which must be current.
+//
 // A hunt calls [Compile] itself for the programs that its tests build, and hands the linker a file.
 package programs

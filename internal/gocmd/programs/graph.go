@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/probing"
 )
@@ -86,6 +87,9 @@ func (p *listedPackage) simulator() bool {
 		!gocmd.Within(p.ImportPath, gocmd.Module+"/examples") && !gocmd.Within(p.ImportPath, gocmd.Module+"/testdata")
 }
 
+// missingSimulator reports whether p is one of dst's libraries, and the build cannot find it.
+func (p *listedPackage) missingSimulator() bool { return p.simulator() && p.Dir == "" }
+
 func (p *listedPackage) shared() bool { return p.Standard && p.Name != "main" || p.simulator() }
 
 // closure returns the dependencies of a main package and then the package, or their errors.
@@ -107,6 +111,11 @@ func (g graph) closure(t target) ([]*listedPackage, error) {
 		}
 	}
 	list = append(list, main)
+	if i := slices.IndexFunc(list, (*listedPackage).missingSimulator); i >= 0 && !t.source.requiresSimulator() {
+		return nil, fmt.Errorf("%s imports %s, but the module in %s does not require dst; run go get %s there\n"+
+			"if the import is from dstrewrite swap -w, you can undo it with -u, and build with the tag %s instead",
+			path, list[i].ImportPath, t.source.dir, gocmd.Module, linked.SwapTag)
+	}
 	if problems := rootProblems(list); problems != nil {
 		where := " in " + t.source.dir // file names in the errors are relative to it
 		if t.source.wraps != "" {
@@ -133,7 +142,7 @@ func rootProblems(list []*listedPackage) (problems []string) {
 
 // problem returns the package's error as go build prints it.
 func (p *listedPackage) problem() string {
-	if p.simulator() && p.Dir == "" {
+	if p.missingSimulator() {
 		return fmt.Sprintf("expected %s in the test's copy of dst, found none; if the test's module is vendored, import the package in a test and run go mod vendor", p.ImportPath)
 	}
 	return strings.TrimSpace(strings.TrimPrefix(p.Error.Pos+": "+p.Error.Err, ": "))

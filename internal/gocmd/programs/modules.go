@@ -62,6 +62,9 @@ func vendors(dir string) bool { return gocmd.Exists(filepath.Join(dir, "vendor",
 func (b *builder) moduleFiles(s source, temp string, overlay *gocmd.Overlay) (result modcopy.Result, err error) {
 	edited := modcopy.Copy{Dir: temp, Overlay: overlay}
 	gomod := filepath.Join(s.dir, "go.mod")
+	if b.swaps(s) && !s.requiresSimulator() {
+		return b.addSimulator(s, edited)
+	}
 	if s == b.test {
 		if edited.Mod = b.parent.Flags.Value("mod"); edited.Mod != "" {
 			result.Flags = append(result.Flags, "-mod="+edited.Mod)
@@ -87,15 +90,52 @@ func (b *builder) moduleFiles(s source, temp string, overlay *gocmd.Overlay) (re
 // simulatorOverrides returns the edits that make a source use the test's copy of dst, while its
 // other dependencies keep their versions. There are none if the source does not depend on dst.
 func (b *builder) simulatorOverrides(s source, overlay *gocmd.Overlay) ([]modcopy.Override, error) {
-	selected := s.requirements()
-	if _, ok := selected[gocmd.Module]; !ok || modulePath(s.dir) == gocmd.Module || gocmd.Within(s.wraps, gocmd.Module) {
+	if !s.requiresSimulator() || modulePath(s.dir) == gocmd.Module || gocmd.Within(s.wraps, gocmd.Module) {
 		return nil, nil
+	}
+	root, err := b.findSimulator()
+	if err != nil {
+		return nil, err
+	}
+	return b.overridesFor(s, root, overlay)
+}
+
+// addSimulator lets a source that does not require dst import the drop-in packages.
+func (b *builder) addSimulator(s source, edited modcopy.Copy) (modcopy.Result, error) {
+	root, err := b.findSimulator()
+	if err != nil {
+		return modcopy.Result{}, err
+	}
+	edited.Overrides, err = b.overridesFor(s, root, edited.Overlay)
+	if err != nil {
+		return modcopy.Result{}, err
+	}
+	return edited.Join(s.dir, s.work, root.Module.GoVersion)
+}
+
+// findSimulator returns the test's package dst, or this command's if the test's module has none.
+func (b *builder) findSimulator() (*listedPackage, error) {
+	if b.swaps(b.test) && !b.test.requiresSimulator() {
+		dir, err := gocmd.Source()
+		if err != nil {
+			return nil, err
+		}
+		mod, err := modcopy.Parse(filepath.Join(dir, "go.mod"), modfile.ParseLax)
+		if err != nil {
+			return nil, err
+		}
+		return &listedPackage{Dir: dir, Module: &listedModule{Path: gocmd.Module, Version: "v0.0.0", GoVersion: mod.Go.Version}}, nil
 	}
 	root, err := b.find(b.test, gocmd.Module)
 	if err != nil || root.Module == nil {
 		return nil, cmp.Or(err, fmt.Errorf("expected %s among the modules of the test in %s, found none", gocmd.Module, b.test.dir))
 	}
-	m := root.Module
+	return root, nil
+}
+
+// overridesFor returns the edits that make a source use the copy of dst that has the package root.
+func (b *builder) overridesFor(s source, root *listedPackage, overlay *gocmd.Overlay) ([]modcopy.Override, error) {
+	selected, m := s.requirements(), root.Module
 	dst := modcopy.Override{Module: module.Version{Path: m.Path, Version: m.Version}, Source: module.Version{Path: root.Dir}}
 	if !gocmd.Within(root.Dir, b.parent.ModCache) {
 		return []modcopy.Override{dst}, modcopy.Standalone(overlay, root.Dir, m.Path, m.GoVersion)
@@ -113,6 +153,12 @@ func (b *builder) simulatorOverrides(s source, overlay *gocmd.Overlay) ([]modcop
 		}
 	}
 	return overrides, nil
+}
+
+// requiresSimulator reports whether the packages of s can import dst.
+func (s source) requiresSimulator() bool {
+	_, ok := s.requirements()[gocmd.Module]
+	return ok
 }
 
 // requirements returns the version of each module that the go.mod files of s list. The version is

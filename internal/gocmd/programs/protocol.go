@@ -14,13 +14,15 @@ const Verb = "link-programs"
 // A Request describes the binary that is being linked.
 type Request struct {
 	Calls     []Call
+	Swapped   []string          // directories of packages that import a drop-in, as in Call.File
 	Variables map[string]string // of the linker's flag -X, by symbol name
 }
 
 // A Response is what the linker adds to the binary.
 type Response struct {
 	Programs []Program
-	Bundle   []byte // see [linked.Bundle]
+	Bundle   []byte // see [linked.Bundle]; nil if the go command knows all sources of the binary
+	KeepID   bool   // the caller of the go command checks the other sources: see [Reuse]
 }
 
 // A Func is a function of package dst that names a program.
@@ -67,13 +69,16 @@ type Package struct {
 func Serve(stdin io.Reader, stdout, stderr io.Writer) error {
 	parent, err := gocmd.Ancestor()
 	if err != nil {
-		return fmt.Errorf("cannot build the programs of dst.Main: %w", err)
+		return fmt.Errorf("cannot build the programs of dst.Main, or check swapped files: %w", err)
 	}
 	var req Request
 	if err := json.NewDecoder(stdin).Decode(&req); err != nil {
 		return fmt.Errorf("%s: expected the linker's request on standard input: %w", Verb, err)
 	}
 	response, err := build(parent, req)
+	if err == nil {
+		err = writeRecord(req, &response)
+	}
 	if err != nil {
 		fmt.Fprintln(stderr, err)
 		return gocmd.ExitCode(1)

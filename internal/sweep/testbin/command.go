@@ -68,7 +68,7 @@ func commandsFor(pattern string, set *setting.Settings, verbose bool) Commands {
 	run, binary, pkg := rerun.Word(pattern), rerun.Word(Args[0]), rerun.Word(Package())
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
 	c := Commands{Rerun: binary + args, Race: binary + args, Debug: "dlv exec " + binary + " --" + args}
-	if Flag("paniconexit0") == "true" { // go test sets it
+	if Flag("paniconexit0") == "true" || tagged() { // go test sets the flag
 		rest := modes + " -run " + run + " " + pkg + flags
 		c = Commands{Rerun: goTest() + rest, Race: goTest() + " -race" + rest, Debug: "dlv test " + pkg + " --" + args}
 	}
@@ -106,6 +106,12 @@ var ownFlags = sync.OnceValue(func() (words string) {
 // Args is the command line of the binary, even if tests replace os.Args.
 var Args = os.Args
 
+// tagged reports whether an ordinary binary with the tag dst has handed over to this one.
+func tagged() bool {
+	_, ok := syscall.Getenv(rerun.Tagged) // os.Getenv would make it part of go test's cache key
+	return ok
+}
+
 // goTest returns the command that built and ran this binary, with its build flags.
 func goTest() string {
 	command, ok := syscall.Getenv(rerun.Variable) // os.Getenv would make it part of go test's cache key
@@ -115,7 +121,10 @@ func goTest() string {
 	tags := slices.DeleteFunc(strings.Split(BuildSetting("-tags"), ","), func(tag string) bool {
 		return slices.Contains([]string{"dst", "dstsim", "netgo", "osusergo", ""}, tag)
 	})
-	if len(tags) > 0 && command == rerun.Plain {
+	switch {
+	case tagged():
+		tags = slices.Insert(tags, 0, "dst")
+	case len(tags) > 0 && command == rerun.Plain:
 		tags = []string{BuildSetting("-tags")} // the flag overrides the tags in the environment
 	}
 	if BuildSetting("-race") == "true" {

@@ -38,14 +38,7 @@ func Package() string {
 }
 
 // BuildSetting returns the value of a [runtime/debug.BuildSetting], or "".
-func BuildSetting(key string) string {
-	for _, s := range linked.TestBuild.Settings {
-		if s.Key == key {
-			return s.Value
-		}
-	}
-	return ""
-}
+func BuildSetting(key string) string { return linked.Setting(key) }
 
 // Flag returns the value of the flag -test.name.
 func Flag(name string) string {
@@ -63,7 +56,7 @@ func FiltersSubtests(test string) bool {
 // KeepToolchain renews the reservations of dst env in dst's cache, if a plain go command runs this
 // binary. The dst command does not take part then.
 func KeepToolchain() {
-	if os.Getenv(rerun.Variable) != rerun.Plain {
+	if tagged() || os.Getenv(rerun.Variable) != rerun.Plain {
 		return
 	}
 	if goroot := os.Getenv("GOROOT"); cache.GOROOTs.Has(goroot) {
