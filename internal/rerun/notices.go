@@ -17,6 +17,13 @@ const Notices = "DST_NOTICE_FILE"
 // completes the results of -dst.json. Test binaries append a report.Handover to it.
 const HandoverSuffix = ".results"
 
+// These suffixes name two named pipes in the same way. They bypass go test, which buffers a package's
+// output, discards it on an interrupt, and passes no signal on.
+const (
+	OutputSuffix = ".output" // progress and summaries, which the command prints at once
+	SignalSuffix = ".signal" // a byte with the number of a signal, which each reader writes back
+)
+
 const noticeEnd = "\x00"
 
 // AddNotice appends a printable message to the file of notices.

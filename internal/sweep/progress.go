@@ -11,7 +11,8 @@ import (
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
-// A progress is a line on the terminal that tells how far a long sweep has come.
+// A progress is a line on the terminal that tells how far a long sweep has come. Without a terminal,
+// the dst command prints the line at growing intervals.
 type progress struct {
 	began, last time.Time
 	ran         uint64 // seeds since it began
@@ -21,6 +22,9 @@ type progress struct {
 const (
 	quiet = 2 * time.Second        // before there is a line
 	often = 250 * time.Millisecond // it changes
+
+	firstLogInterval = 10 * time.Second
+	lastLogInterval  = 5 * time.Minute
 )
 
 // terminal returns the terminal of whoever runs the tests, or nil. Go test reads what tests
@@ -45,23 +49,33 @@ func (s *Sweep) ShowProgress() {
 	p.show(func(now time.Time) string { return p.text(s, now) })
 }
 
-// ShowStatus puts a text on the progress line, and reports whether there is a terminal for it.
+// ShowStatus puts a text on the progress line, and reports whether the user can see that line.
 func (s *Sweep) ShowStatus(text string) bool {
 	s.progress.show(func(time.Time) string { return s.Test.Name + ": " + text })
-	return terminal() != nil
+	return terminal() != nil || testbin.Relay() != nil
 }
 
 // show updates the line if that is due.
 func (p *progress) show(text func(now time.Time) string) {
 	now := time.Now() //dst:ignore wallclock outside of worlds
 	if p.began.IsZero() {
-		p.began = now
+		p.began, p.last = now, now
 	}
-	if now.Sub(p.began) < quiet || now.Sub(p.last) < often || terminal() == nil {
-		return
+	switch {
+	case now.Sub(p.began) < quiet || now.Sub(p.last) < often:
+	case terminal() != nil:
+		p.last, p.shown = now, true
+		fmt.Fprintf(terminal(), "\r\x1b[K%s", text(now))
+	case p.logIsDue(now) && testbin.Relay() != nil:
+		p.last = now
+		fmt.Fprintf(testbin.Relay(), "dst: running %s %s\n", testbin.Package(), text(now))
 	}
-	p.last, p.shown = now, true
-	fmt.Fprintf(terminal(), "\r\x1b[K%s", text(now))
+}
+
+// logIsDue reports whether a log gets another line. The sweep's age triples from one to the next.
+func (p *progress) logIsDue(now time.Time) bool {
+	interval := max(2*p.last.Sub(p.began), firstLogInterval)
+	return now.Sub(p.last) >= min(interval, lastLogInterval)
 }
 
 func (p *progress) text(s *Sweep, now time.Time) string {
@@ -74,7 +88,11 @@ func (p *progress) text(s *Sweep, now time.Time) string {
 		text += fmt.Sprintf(", %d failed", n)
 	}
 	rate := float64(p.ran) / now.Sub(p.began).Seconds()
-	text += fmt.Sprintf(", %.3g a second", rate)
+	if rate < 100 {
+		text += fmt.Sprintf(", %.3g a second", rate)
+	} else { // without an exponent
+		text += fmt.Sprintf(", %.0f a second", rate)
+	}
 	seconds := float64(left) / rate
 	if !s.Until.IsZero() {
 		seconds = min(seconds, max(0, s.Until.Sub(now).Seconds()))

@@ -126,6 +126,8 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			signal.Notify(signals, s)
 		}
 	}
+	testbin.Relay() // the dst command waits for the processes that have opened it
+	go testbin.ReceiveSignal(signals)
 	began, mergeLogs := realTime(), testbin.CollectLogs()
 	for restarts, kills := 0, 0; ; restarts++ {
 		args, _ := argsAfter(realTime() - began)
@@ -225,7 +227,8 @@ func selectsTests(arg string) bool {
 }
 
 // summarize returns what the sweeps found. An interrupted go test discards the output of a package,
-// so the summary then goes to the terminal too and, if a seed failed, to the file at path.
+// so the summary then goes to the dst command instead, or else to the terminal too. If a seed failed,
+// it also goes to the file at path.
 func (r *record) summarize(path string, interrupted bool) string {
 	var summary, seeds string
 	for _, s := range r.sweeps {
@@ -247,6 +250,11 @@ func (r *record) summarize(path string, interrupted bool) string {
 	}
 	if interrupted && seeds != "" && artifact.WriteString(path, 0o600, summary+seeds) == nil {
 		summary += "all failed seeds: " + path + "\n"
+	}
+	if interrupted {
+		if _, err := fmt.Fprintf(testbin.Relay(), "\ndst: %s was interrupted\n%s", testbin.Package(), summary); err == nil {
+			return ""
+		}
 	}
 	if interrupted && !testbin.IsTerminal(os.Stderr) {
 		if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {

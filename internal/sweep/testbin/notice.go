@@ -2,6 +2,7 @@ package testbin
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"sync"
 	"syscall"
@@ -19,6 +20,28 @@ func HandoverFile() string {
 		return ""
 	}
 	return noticeFile + rerun.HandoverSuffix
+}
+
+// Relay returns the pipe of [rerun.OutputSuffix], or nil. It stays open until the process exits.
+var Relay = sync.OnceValue(func() *os.File { return openPipe(rerun.OutputSuffix, os.O_WRONLY) })
+
+// ReceiveSignal waits for a signal from the dst command, if there is one, and sends it to c.
+func ReceiveSignal(c chan<- os.Signal) {
+	pipe := openPipe(rerun.SignalSuffix, os.O_RDWR)
+	number := make([]byte, 1)
+	if _, err := pipe.Read(number); err == nil {
+		_, _ = pipe.Write(number) // for the next test binary
+		c <- syscall.Signal(number[0])
+	}
+}
+
+// openPipe opens a pipe of the dst command, or returns nil.
+func openPipe(suffix string, mode int) *os.File {
+	if noticeFile == "" {
+		return nil
+	}
+	pipe, _ := os.OpenFile(noticeFile+suffix, mode|syscall.O_NONBLOCK, 0) // the command may have ended
+	return pipe
 }
 
 // noticed holds the notices that this process has given.
