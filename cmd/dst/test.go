@@ -27,6 +27,12 @@ func runTest(args []string, stderr io.Writer) error {
 		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))
 	}
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
+	// An unknown flag turns the packages into arguments, so no test binary may be there to reject it.
+	for _, f := range line.Leading().Unknown() {
+		if err := dialect.CheckFlag(f.Name); err != nil {
+			return gocmd.UsageError("test: " + err.Error())
+		}
+	}
 	printNotices(stderr, undivided(own, line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
 		return testAndRecord(own, line, args, stderr)

@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,20 +41,31 @@ func Unread(environ, honoured []string) (warnings []string) {
 		case slices.ContainsFunc(TestSettings, is):
 			warnings = append(warnings, name+" is ignored: it applies to dst test")
 		default:
-			warnings = append(warnings, fmt.Sprintf("%s is ignored: dst has no such variable%s", name, suggestion(name, public)))
+			warnings = append(warnings, fmt.Sprintf("%s is ignored: dst has no such variable%s", name, suggestion(name[len(prefix):], public, Variable)))
 		}
 	}
 	return warnings
 }
 
-// suggestion returns a clause that names the setting of which a variable may be a misspelling, or "".
-func suggestion(name string, settings []string) string {
-	name = strings.ToLower(strings.TrimPrefix(name, prefix))
-	best := slices.MinFunc(settings, func(a, b string) int { return distance(name, a) - distance(name, b) })
+// CheckFlag returns an error if the name of a flag begins with "dst." but is not one of the [TestSettings].
+func CheckFlag(name string) error {
+	setting, ok := strings.CutPrefix(name, "dst.")
+	if !ok || slices.Contains(TestSettings, setting) {
+		return nil
+	}
+	asFlag := func(setting string) string { return "-dst." + setting }
+	return fmt.Errorf("-%s is not a flag of dst test%s", name, suggestion(setting, TestSettings, asFlag))
+}
+
+// suggestion returns a clause that spells the setting of which a name may be a misspelling, or "".
+func suggestion(name string, settings []string, spell func(setting string) string) string {
+	name = strings.ToLower(name)
+	closerThenLonger := func(a, b string) int { return cmp.Or(distance(name, a)-distance(name, b), len(b)-len(a)) }
+	best := slices.MinFunc(settings, closerThenLonger)
 	if distance(name, best) > len(best)/3 {
 		return ""
 	}
-	return "; did you mean " + Variable(best) + "?"
+	return "; did you mean " + spell(best) + "?"
 }
 
 // distance returns how many bytes must be inserted, deleted, replaced or swapped with a neighbor to

@@ -25,3 +25,24 @@ func TestUnread(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckFlag(t *testing.T) {
+	for _, name := range []string{"dst.seed", "dst.v", "sead", "test.run"} {
+		if err := CheckFlag(name); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	for name, advice := range map[string]string{
+		"dst.sead":   "; did you mean -dst.seed?",
+		"dst.seedz":  "; did you mean -dst.seeds?",
+		"dst.Seed":   "; did you mean -dst.seed?",
+		"dst.worker": "; did you mean -dst.workers?",
+		"dst.host":   "",
+		"dst.":       "",
+	} {
+		want := "-" + name + " is not a flag of dst test" + advice
+		if err := CheckFlag(name); err == nil || err.Error() != want {
+			t.Errorf("%s: got %v, want %s", name, err, want)
+		}
+	}
+}

@@ -44,6 +44,7 @@ func init() {
 	}
 	if testing.Testing() {
 		setting.AcceptShort()
+		setting.ExplainMisspelled()
 	}
 }
 

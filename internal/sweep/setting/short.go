@@ -2,6 +2,7 @@ package setting
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -60,6 +61,21 @@ func AcceptShort() {
 		return nil
 	})
 	os.Args = slices.Concat(args[:1], []string{"-" + hook}, args[1:])
+}
+
+// ExplainMisspelled replaces the usage of all flags with one line if a -dst flag is not defined.
+func ExplainMisspelled() {
+	usage := flag.CommandLine.Usage
+	flag.CommandLine.Usage = func() {
+		for _, arg := range commandLine {
+			name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+			if err := dialect.CheckFlag(name); err != nil && name != arg && flag.Lookup(name) == nil {
+				fmt.Fprintln(flag.CommandLine.Output(), "dst:", err)
+				return
+			}
+		}
+		usage()
+	}
 }
 
 // Owns reports whether a flag is one of dst's, in either spelling.
