@@ -65,6 +65,20 @@ func (b *builder) linkOrdinary(p *pkg, dir, file string) error {
 	return err
 }
 
+// cgoWarning returns a clause for the progress line of the build if -faults may leave out tests that
+// call C, or "". Only a run shows which tests do. A simulation build of the standard library calls no C.
+func (b *builder) cgoWarning(packages []*pkg) string {
+	if !b.settings.Faults {
+		return ""
+	}
+	args := []string{"-e", "-deps", "-test", "-f={{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}", "--"}
+	out, _ := b.simulated("list", append(args, importPaths(packages)...)...) // the build reports errors
+	if users := strings.Fields(string(out)); len(users) > 0 {
+		return "; tests that call C get no faults, and " + users[0] + " uses cgo"
+	}
+	return ""
+}
+
 // reportOrdinary says what was not checked in the tests that call C.
 func (r *Result) reportOrdinary() {
 	var n int

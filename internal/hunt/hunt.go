@@ -226,7 +226,7 @@ func (r *record) checkSelection(ctx context.Context, b *builder) error {
 func (r *record) build(ctx context.Context, b *builder, arrivals chan<- []*Test) (last []*Test, fatal error) {
 	progress, total, done, warm := r.settings.Progress, len(r.packages), 0, false
 	failures := map[*pkg]error{}
-	fmt.Fprintf(progress, "building %s: %s\n", strings.Join(r.settings.Patterns, " "), text.Count(total, "package"))
+	fmt.Fprintf(progress, "building %s: %s%s\n", strings.Join(r.settings.Patterns, " "), text.Count(total, "package"), b.cgoWarning(r.packages))
 	err := b.buildAll(r.packages, func(p *pkg, err error) {
 		if !slices.Contains(r.packages, p) { // it has no tests, and does not compile
 			r.packages, failures[p] = append(r.packages, p), err
