@@ -30,15 +30,18 @@ func TestRunWithoutSimulator(t *testing.T) {
 	}
 }
 
-// A build with the tag but without the simulator ends at once.
+// A program with the tag but without the simulator ends at once.
 func TestTagWithoutSimulator(t *testing.T) {
 	if testing.Short() {
-		t.Skip("builds a test binary")
+		t.Skip("builds a program")
 	}
-	cmd := exec.Command("go", "test", "-vet=off", "-tags=dst", "-run=^$", ".")
-	out, err := cmd.Output() // the go command's own lines, such as its downloads, are on stderr
+	file := t.TempDir() + "/main.go"
+	if err := os.WriteFile(file, []byte(`package main; import _ "github.com/dstkit/dst"; func main() { println("ran") }`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.CommandContext(t.Context(), "go", "run", "-tags=dst", file).CombinedOutput() //nolint:gosec // the test's own file
 	const want = "dst: this test binary was built without the simulator; run: go run "
-	if err == nil || !strings.HasPrefix(string(out), want) || strings.Count(string(out), "dst: ") != 1 {
-		t.Errorf("want a failure that begins with %q, got %v:\n%s", want, err, out)
+	if err == nil || !strings.Contains(string(out), want) || strings.Contains(string(out), "ran\n") {
+		t.Errorf("want a failure with %q, got %v:\n%s", want, err, out)
 	}
 }

@@ -61,7 +61,8 @@ func testModules(args []string, stderr io.Writer, watch *gocmd.Watch) error {
 		if err == nil {
 			err = testIn(filepath.Join(dir, rel), args, stderr, watch)
 		}
-		if err != nil && !errors.Is(err, gocmd.ExitCode(1)) { // not a mere test failure
+		testsFailed := errors.Is(err, gocmd.ExitCode(1)) && !gocmd.Interrupted()
+		if err != nil && !testsFailed {
 			return err
 		}
 		status = cmp.Or(status, err)

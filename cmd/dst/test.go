@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"go/build"
 	"io"
 	"os"
 	"path/filepath"
@@ -27,11 +28,8 @@ func runTest(args []string, stderr io.Writer) error {
 		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))
 	}
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
-	// An unknown flag turns the packages into arguments, so no test binary may be there to reject it.
-	for _, f := range line.Leading().Unknown() {
-		if err := dialect.CheckFlag(f.Name); err != nil {
-			return gocmd.UsageError("test: " + err.Error())
-		}
+	if err := checkLeadingFlags(line); err != nil {
+		return gocmd.UsageError("test: " + err.Error())
 	}
 	printNotices(stderr, undivided(own, line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
@@ -60,6 +58,24 @@ func runTest(args []string, stderr io.Writer) error {
 	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
 	status := testAndRecord(own, line, args, stderr)
 	return cmp.Or(write(status), status)
+}
+
+// checkLeadingFlags examines the -dst flags that precede a package. The go command takes that package
+// for an argument, and tests the current directory instead.
+func checkLeadingFlags(line gocmd.Line) error {
+	if !slices.ContainsFunc(line.Args(), build.IsLocalImport) {
+		return nil
+	}
+	hasWildcard := slices.ContainsFunc(line.Args(), func(word string) bool { return strings.HasSuffix(word, "/...") })
+	for _, f := range line.Leading().Unknown() {
+		if err := dialect.CheckFlag(f.Name); err != nil {
+			return err
+		}
+		if hasWildcard && strings.HasPrefix(f.Name, "dst.") {
+			return fmt.Errorf("expected -%s after the packages, found it before them", f.Name)
+		}
+	}
+	return nil
 }
 
 // exportShared passes the shared flags on in [rerun.Flags], which packages that do not import dst
