@@ -142,7 +142,7 @@ func (s *Search) starts(plain *Observation) iter.Seq[*Observation] {
 func (s *Search) attempt(o *Observation) *Observation {
 	s.tried, s.revealed, s.examined = map[string]bool{}, map[string][]Dial{}, nil
 	steps := []func(*Observation) *Observation{
-		s.admit, s.follow, s.createSchema, s.substitute, s.chooseArguments, s.guess, s.migrateFirst, s.makeUp, s.expect,
+		s.admit, s.follow, s.createSchema, s.substitute, s.chooseArguments, s.guess, s.migrateFirst, s.giveHome, s.makeUp, s.expect,
 	}
 	o = s.provision(o)
 	var served *Observation // the latest in which the service worked with real servers

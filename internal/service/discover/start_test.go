@@ -183,6 +183,31 @@ func TestStart(t *testing.T) {
 		{name: "the user's variable", user: service.Description{Env: []string{"API_KEY=x"}},
 			program: func(p *process) string { return unless(p.getenv("API_KEY") != "x", "API_KEY is invalid") }, want: "exits"},
 
+		{name: "home for os.UserConfigDir", want: "serves HOME=/root", program: func(p *process) string {
+			return unless(p.getenv("XDG_CONFIG_HOME")+p.getenv("HOME") != "", "neither $XDG_CONFIG_HOME nor $HOME are defined")
+		}},
+		{name: "home that the error does not name", want: "serves HOME=/root", program: func(p *process) string {
+			return unless(p.getenv("HOME") != "", `exec: "sh": executable file not found`)
+		}},
+		{name: "home before a variable", want: "serves HOME=/root APP_PORT=8081", program: func(p *process) string {
+			if p.getenv("HOME") == "" {
+				return "$HOME is not defined"
+			}
+			return unless(p.getenv("APP_PORT") != "", "APP_PORT is required")
+		}},
+		{name: "the program's own home", want: "serves APP_HOME=/root", program: func(p *process) string {
+			return unless(filepath.IsAbs(p.getenv("APP_HOME")), "APP_HOME must be an absolute path")
+		}},
+		{name: "the user's home", user: service.Description{Env: []string{"HOME=/home/me"}}, want: "exits",
+			program: func(p *process) string { return unless(p.getenv("HOME") == "/root", "bad directory") }},
+		{name: "file that is found without a home", files: files{".apprc": ""}, want: "serves APP_PORT=8080 .apprc:/.apprc",
+			program: func(p *process) string {
+				if !p.open(p.getenv("HOME") + "/.apprc") {
+					return "not found"
+				}
+				return unless(p.getenv("APP_PORT") != "", "APP_PORT is required")
+			}},
+
 		{name: "example of a file", files: files{"configs/config.toml.dist": "", "configs/config.prod.toml": ""}, want: "serves configs/config.toml.dist:/config.toml",
 			program: func(p *process) string {
 				return unless(p.open("/config.json") || p.open("/config.toml") || p.open("/config.ini"), "not found")

@@ -13,6 +13,9 @@ import (
 // madeUpKey is valid as hexadecimal, as base64 and as a key of AES.
 const madeUpKey = "0123456789abcdef0123456789abNNNN"
 
+// homeDir is the home directory that os/user finds on a simulated host. Every disk has it.
+const homeDir = "/root"
+
 // madeUp has values to try for a variable. The first pattern that matches its name applies. NNNN
 // stands for a number that no other variable has, so that ports differ and errors tell values apart.
 var madeUp = []struct {
@@ -30,6 +33,7 @@ var madeUp = []struct {
 	{ending("URL|URI|ENDPOINT|ORIGINS?"), []string{"http://example.com"}},
 	{ending("EMAIL|FROM|SENDER"), []string{"dst@example.com"}},
 	{ending("FILE|CERT|CA|PEM"), []string{}},
+	{ending("HOME"), []string{homeDir}},
 	{ending("DIR|DIRECTORY|PATH"), []string{"/tmp"}},
 	{ending(`TIMEOUT|TTL|INTERVAL|DURATION|EXPIR\w+|LIFETIME|AGE|TIME`), []string{"1h", "60"}},
 	{ending(`(MAX|MIN|NUM)_\w+|SIZE|LIMIT|COUNT|COST|CONNS|WORKERS|SECONDS|MINUTES|HOURS|DAYS|DB`), []string{"10"}},
@@ -143,6 +147,31 @@ func (s *Survey) variablesIn(line string) (names []string) {
 		}
 	}
 	return names
+}
+
+// giveHome sets HOME if that takes the service further. Libraries read the variable, so neither the
+// service's source nor its error needs to name it.
+func (s *Search) giveHome(o *Observation) *Observation {
+	if o.Serves() && !o.ServerErrors {
+		return nil
+	}
+	plan := withVariable(o.Plan, service.Variable{Name: "HOME", Value: homeDir})
+	if !s.isNew(o, plan) {
+		return nil
+	}
+	next := s.observe(plan)
+	if o.Serves() {
+		if next.Serves() && !next.ServerErrors {
+			return next
+		}
+		return nil
+	}
+	// Without the variable, the service may have found $HOME/.apprc at /.apprc.
+	lostCopy := slices.ContainsFunc(plan.Copies, func(c service.Copy) bool { return slices.Contains(next.Missing, homeDir+c.To) })
+	if next.Serves() || next.surpasses(o) && !lostCopy {
+		return next
+	}
+	return nil
 }
 
 // makeUp sets the variables that a program requires. It tries those that the output names, and
