@@ -81,7 +81,7 @@ func (t *Test) nextFlags() (what string, flags, args []string) {
 	own := filepath.Join(t.target.Module.Dir, ".env")
 	variable := t.survey.NamedVariable(o)
 	switch {
-	case gocmd.Exists(own) && !gocmd.IsDir(own) && t.options.EnvFiles == nil:
+	case variable != "" && gocmd.Exists(own) && !gocmd.IsDir(own) && t.options.EnvFiles == nil:
 		return "To pass your own variables", append(slices.Clip(t.options.Flags), "-env-file", relative(t.cwd, own)), args
 	case variable != "":
 		return "To set the variable that it names, replace VALUE in", append(flags, "-env", variable+"=VALUE"), args

@@ -60,7 +60,7 @@ func (t *Test) problem() string {
 	return b.String()
 }
 
-// advice says what to try.
+// advice says what to try. It follows from the run: a program links many drivers that it never uses.
 func (t *Test) advice() string {
 	if missing := t.seen.MissingServers(); len(missing) > 0 {
 		return strings.Join(missing, ".\n") + ".\nSee docs/databases.md."
@@ -73,6 +73,8 @@ func (t *Test) advice() string {
 	b.WriteString("The program starts in /, without the variables of your shell")
 	if len(o.Dials)+len(o.Lookups) > 0 {
 		b.WriteString(".\nIf it cannot start without another service, declare that with w.Host: see docs/programs.md")
+	}
+	if mayHavePeers(o) {
 		b.WriteString(".\nIf it cannot start without copies of itself, see docs/clusters.md")
 	}
 	var started []customary.Server
@@ -83,13 +85,24 @@ func (t *Test) advice() string {
 		}
 	}
 	for _, server := range customary.Servers {
-		dialed := slices.ContainsFunc(o.Dials, func(d discover.Dial) bool { return d.Port == server.Port() })
-		if !slices.Contains(started, server) && (dialed || slices.Contains(t.survey.Drivers, server)) {
+		dialed := slices.ContainsFunc(o.Dials, func(d discover.Dial) bool { return d.Network == "tcp" && d.Port == server.Port() })
+		if !slices.Contains(started, server) && dialed {
 			fmt.Fprintf(&b, ".\nIf it needs %s, pass that server's address with a host name, or start it with %s: see %s", server.Title(), packageOf(server), pagesFor(server))
 		}
 	}
 	what, command := t.nextCommand()
 	return b.String() + ".\n" + what + ":\n\t" + command
+}
+
+// mayHavePeers reports whether a program has dialed several hosts on one port, other than websites.
+func mayHavePeers(o *discover.Observation) bool {
+	for _, d := range o.Dials {
+		isTwin := func(e discover.Dial) bool { return e.Network == d.Network && e.Port == d.Port && e.Host != d.Host }
+		if d.Network != "unix" && d.Port != 80 && d.Port != 443 && slices.ContainsFunc(o.Dials, isTwin) {
+			return true
+		}
+	}
+	return false
 }
 
 func pagesFor(server customary.Server) string {
@@ -115,7 +128,7 @@ func (t *Test) unfinishedComment() string {
 			lines = append(lines, "\t"+quote(text.Shorten(line, 200)))
 		}
 	}
-	if len(t.seen.Plan.Servers)+len(t.survey.Drivers) > 0 {
+	if len(t.seen.Plan.Servers) > 0 {
 		lines = append(lines, "For simpostgres, simmysql and simredis, see docs/databases.md in dst's source.")
 	}
 	lines[1] = strings.Trim(quote(text.Shorten(lines[1], 300)), `"`)

@@ -69,10 +69,15 @@ func (o *Observation) lastWords() []string {
 	return append(slices.Clip(o.LastOutput(50)), o.Exit.Text)
 }
 
+// flagDefault matches the default of a flag in a usage text. It may show the value of a variable,
+// which is no sign that the service needs the variable.
+var flagDefault = regexp.MustCompile(`\(default:? [^)]*\)`)
+
 // reason stands for the cause of the service's end. It leaves out some words.
 func (o *Observation) reason(without ...string) string {
 	var shapes []string
 	for _, line := range o.lastWords() {
+		line = flagDefault.ReplaceAllString(line, "")
 		for _, word := range without {
 			line = strings.ReplaceAll(line, word, "")
 		}

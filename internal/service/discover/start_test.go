@@ -175,6 +175,13 @@ func TestStart(t *testing.T) {
 			}
 			return unless(p.getenv("B_PORT") != "", "B_PORT is required"+flags)
 		}},
+		{name: "usage text that shows a database's variable", source: `os.Getenv("REDIS_ADDR")`, want: "exits", program: func(p *process) string {
+			output := "not enough arguments\n  -redis string\n\taddress of the cache"
+			if addr := p.getenv("REDIS_ADDR"); addr != "" {
+				output += fmt.Sprintf(" (default %q)", addr)
+			}
+			return output
+		}},
 		{name: "setting with a prefix", source: `v.SetEnvPrefix("shop"), v.GetString("jwt.secret"), "ERROR"`, want: "serves SHOP_JWT_SECRET=" + key,
 			program: func(p *process) string { return unless(p.getenv("SHOP_JWT_SECRET") != "", "ERROR jwt.secret is empty") }},
 		{name: "required by a tag", source: "0}; type C struct{ Key string `env:\"SIGNING_KEY\" env-required:\"true\"` }; var _ = []any{0",
