@@ -34,6 +34,12 @@ func (t *Test) Source() ([]byte, error) {
 		return t.render(clusterTemplate, t.clusterData())
 	}
 	data := testData{Cgo: t.cgoPackage(), Dependencies: t.dependencies(), Setup: t.setup(t.seen.Plan), Checks: t.checkLines()}
+	data.UDP = t.udpFunctions()
+	for _, c := range t.checks {
+		if c.Network == "udp" && !c.Loopback() {
+			data.Datagrams = append(data.Datagrams, t.expr(c))
+		}
+	}
 	if t.lacksPeers() {
 		data.Setup = append(data.Setup, `w.Fatalf("TODO: the service fails without the hosts that it dials")`)
 	}
@@ -78,8 +84,10 @@ type testData struct {
 	Checks       []string
 	Client       string // the host of Ops
 	Ops          []string
-	Size         int  // of a cluster
-	Quorum       bool // its nodes fail without each other
+	UDP          []udpFunction
+	Datagrams    []string // the calls of UDP that the host "client" makes
+	Size         int      // of a cluster
+	Quorum       bool     // its nodes fail without each other
 }
 
 // observerTest returns the test that starts package observer, for the directory dir. The tool may
@@ -201,7 +209,7 @@ func (t *Test) namedRequests(loopback bool) (list []request) {
 			continue
 		}
 		add := func(name string, c check) {
-			r := request{name, c.expr()}
+			r := request{name, t.expr(c)}
 			if slices.Contains(list, r) {
 				return
 			} else if slices.ContainsFunc(list, func(other request) bool { return other.name == name }) {
@@ -261,18 +269,22 @@ func (c check) usesByPath() (list []observer.Use) {
 }
 
 // expr returns the call that performs the check.
-func (c check) expr() (call string) {
+func (t *Test) expr(c check) (call string) {
 	r := c.Request
 	addr, url := quote(c.Target()), quote(r.Scheme+"://"+c.Target()+r.Path)
 	if c.varies {
 		addr, url = "addr", quote(r.Scheme+"://")+"+addr+"+quote(r.Path)
 	}
-	switch r.Method {
-	case observer.Get:
+	switch {
+	case c.Network == "udp":
+		functions := t.udpFunctions()
+		at := slices.IndexFunc(functions, c.isMadeBy)
+		call = fmt.Sprintf("%s(w, %s)", functions[at].Name, addr)
+	case r.Method == observer.Get:
 		call = fmt.Sprintf("expectStatus(%s, %d)", url, c.Status)
-	case observer.Exchange:
+	case r.Method == observer.Exchange:
 		call = fmt.Sprintf("exchange(%q, %s, %+q)", c.Network, addr, r.Payload)
-	case observer.Deliver:
+	case r.Method == observer.Deliver:
 		call = fmt.Sprintf("deliver(server, %q, %s, %+q)", c.Network, addr, r.Payload)
 	}
 	if c.varies {
@@ -280,6 +292,36 @@ func (c check) expr() (call string) {
 	}
 	return call
 }
+
+// A udpFunction is the function of the test in which the user edits the request to a UDP port.
+type udpFunction struct {
+	Name    string
+	Claim   string // the result of check.String
+	Request string // a string literal
+	Silent  bool   // the service has not responded to the request
+}
+
+// udpFunctions returns a function for each UDP port. Sockets that share a port share a function.
+func (t *Test) udpFunctions() (list []udpFunction) {
+	for _, c := range t.checks {
+		if c.Network != "udp" || slices.ContainsFunc(list, c.isMadeBy) {
+			continue
+		}
+		name := "checkUDP"
+		if len(list) > 0 {
+			name = fmt.Sprint(name, len(list)+1)
+		}
+		list = append(list, udpFunction{
+			Name:    name,
+			Claim:   c.String(),
+			Request: strconv.QuoteToASCII(string(c.Request.Payload)),
+			Silent:  c.Request.Method == observer.Deliver,
+		})
+	}
+	return list
+}
+
+func (c check) isMadeBy(f udpFunction) bool { return f.Claim == c.String() }
 
 // withHelpers appends the functions of the observer that some declarations use. A helper may call
 // those that precede it in its file.
@@ -305,7 +347,7 @@ func (t *Test) goFile(pkg, decls string) ([]byte, error) {
 	var imports strings.Builder
 	used := identifiers(decls)
 	for _, group := range [][]string{
-		{"context", "crypto/tls", "errors", "fmt", "net", "net/http", "net/netip", "os", "slices", "testing", "time"},
+		{"context", "crypto/tls", "errors", "fmt", "net", "net/http", "net/netip", "os", "slices", "strings", "testing", "time"},
 		{gocmd.Module, gocmd.Module + "/cluster", gocmd.Module + "/simmysql", gocmd.Module + "/simnet", gocmd.Module + "/simpostgres", gocmd.Module + "/simredis", observerModule},
 	} {
 		for _, name := range group {

@@ -17,7 +17,7 @@ import (
 	"github.com/dstkit/dst"
 )
 
-var _, _ = expectStatus, anyPort // only generated tests call these
+var _, _, _ = expectStatus, roundTrip, anyPort // only generated tests call these
 
 // httpGet requests a URL and returns the status. It accepts any certificate.
 func httpGet(url string) (status int, err error) {
@@ -53,6 +53,23 @@ func exchange(network, addr, request string) error {
 		_, err = conn.Read(make([]byte, 4096))
 	}
 	return errors.Join(err, conn.Close())
+}
+
+// roundTrip sends a datagram and returns the first response. Each call has its own socket, so that
+// it does not read a late or duplicated response to an earlier call.
+func roundTrip(addr, request string) (response string, err error) {
+	conn, err := net.DialTimeout("udp", addr, 5*time.Second)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = conn.Close() }()
+	_ = conn.SetDeadline(time.Now().Add(5 * time.Second))
+	if _, err := conn.Write([]byte(request)); err != nil {
+		return "", err
+	}
+	buf := make([]byte, 64<<10)
+	n, err := conn.Read(buf)
+	return string(buf[:n]), err
 }
 
 // deliver checks that the server accepts a connection or reads a datagram. It needs no response.
