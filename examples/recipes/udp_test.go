@@ -45,7 +45,8 @@ func udp(node func(id int) error) func(*dst.World) {
 				return err
 			},
 		})
-		w.Chaos(dst.Chaos{Until: 10 * time.Second, Kinds: dst.Partitions | dst.Loss | dst.Duplication | dst.Reordering})
+		restarts := dst.Crashes | dst.PowerLosses | dst.Restarts | dst.RestartStorm | dst.AllAtOnce
+		w.Chaos(dst.Chaos{Until: 10 * time.Second, Kinds: dst.DefaultKinds &^ restarts})
 		clients.Wait()
 
 		w.Host("user").Do(func() {

@@ -34,7 +34,11 @@ func writeUnderPartitions(node func(id int) error) func(*dst.World) {
 			w.Host(name, func() error { return node(id) }) // a machine and its service
 		}
 		w.Net().Describe(7000, wire.Describe) // names the messages in reports
-		faults := w.Chaos(dst.Chaos{Kinds: dst.Partitions, Until: 10 * time.Second})
+
+		// Start your own test with dst.Chaos{}, which injects all default kinds of faults. This store
+		// has no disk, and survives a restart only while its other nodes are ready: see TestReliable.
+		restarts := dst.Crashes | dst.PowerLosses | dst.Restarts | dst.RestartStorm | dst.AllAtOnce
+		faults := w.Chaos(dst.Chaos{Kinds: dst.DefaultKinds &^ restarts, Until: 10 * time.Second})
 
 		w.Host("user").Do(func() {
 			c, ctx := client.New("a:7000"), context.Background()
