@@ -152,20 +152,11 @@ func (s *Survey) variablesIn(line string) (names []string) {
 // giveHome sets HOME if that takes the service further. Libraries read the variable, so neither the
 // service's source nor its error needs to name it.
 func (s *Search) giveHome(o *Observation) *Observation {
-	if o.Serves() && !o.ServerErrors {
-		return nil
-	}
 	plan := withVariable(o.Plan, service.Variable{Name: "HOME", Value: homeDir})
-	if !s.isNew(o, plan) {
+	if o.Serves() || !s.isNew(o, plan) {
 		return nil
 	}
 	next := s.observe(plan)
-	if o.Serves() {
-		if next.Serves() && !next.ServerErrors {
-			return next
-		}
-		return nil
-	}
 	// Without the variable, the service may have found $HOME/.apprc at /.apprc.
 	lostCopy := slices.ContainsFunc(plan.Copies, func(c service.Copy) bool { return slices.Contains(next.Missing, homeDir+c.To) })
 	if next.Serves() || next.surpasses(o) && !lostCopy {
