@@ -175,6 +175,13 @@ func TestStart(t *testing.T) {
 			}
 			return unless(p.getenv("B_PORT") != "", "B_PORT is required"+flags)
 		}},
+		{name: "usage text that shows a database's variable", source: `os.Getenv("REDIS_ADDR")`, want: "exits", program: func(p *process) string {
+			output := "not enough arguments\n  -redis string\n\taddress of the cache"
+			if addr := p.getenv("REDIS_ADDR"); addr != "" {
+				output += fmt.Sprintf(" (default %q)", addr)
+			}
+			return output
+		}},
 		{name: "setting with a prefix", source: `v.SetEnvPrefix("shop"), v.GetString("jwt.secret"), "ERROR"`, want: "serves SHOP_JWT_SECRET=" + key,
 			program: func(p *process) string { return unless(p.getenv("SHOP_JWT_SECRET") != "", "ERROR jwt.secret is empty") }},
 		{name: "required by a tag", source: "0}; type C struct{ Key string `env:\"SIGNING_KEY\" env-required:\"true\"` }; var _ = []any{0",
@@ -182,6 +189,31 @@ func TestStart(t *testing.T) {
 			want:    "serves SIGNING_KEY=" + key},
 		{name: "the user's variable", user: service.Description{Env: []string{"API_KEY=x"}},
 			program: func(p *process) string { return unless(p.getenv("API_KEY") != "x", "API_KEY is invalid") }, want: "exits"},
+
+		{name: "home for os.UserConfigDir", want: "serves HOME=/root", program: func(p *process) string {
+			return unless(p.getenv("XDG_CONFIG_HOME")+p.getenv("HOME") != "", "neither $XDG_CONFIG_HOME nor $HOME are defined")
+		}},
+		{name: "home that the error does not name", want: "serves HOME=/root", program: func(p *process) string {
+			return unless(p.getenv("HOME") != "", `exec: "sh": executable file not found`)
+		}},
+		{name: "home before a variable", want: "serves HOME=/root APP_PORT=8081", program: func(p *process) string {
+			if p.getenv("HOME") == "" {
+				return "$HOME is not defined"
+			}
+			return unless(p.getenv("APP_PORT") != "", "APP_PORT is required")
+		}},
+		{name: "the program's own home", want: "serves APP_HOME=/root", program: func(p *process) string {
+			return unless(filepath.IsAbs(p.getenv("APP_HOME")), "APP_HOME must be an absolute path")
+		}},
+		{name: "the user's home", user: service.Description{Env: []string{"HOME=/home/me"}}, want: "exits",
+			program: func(p *process) string { return unless(p.getenv("HOME") == "/root", "bad directory") }},
+		{name: "file that is found without a home", files: files{".apprc": ""}, want: "serves APP_PORT=8080 .apprc:/.apprc",
+			program: func(p *process) string {
+				if !p.open(p.getenv("HOME") + "/.apprc") {
+					return "not found"
+				}
+				return unless(p.getenv("APP_PORT") != "", "APP_PORT is required")
+			}},
 
 		{name: "example of a file", files: files{"configs/config.toml.dist": "", "configs/config.prod.toml": ""}, want: "serves configs/config.toml.dist:/config.toml",
 			program: func(p *process) string {
