@@ -47,14 +47,14 @@
 //
 // # Running
 //
-// A simulation needs a test binary that has the simulator beneath the standard library. The dst
-// command builds and runs that binary, on linux/amd64 or linux/arm64:
+// A simulation needs a test binary that has the simulator beneath the standard library. Either of
+// these commands builds and runs that binary, on linux/amd64 or linux/arm64:
 //
-//	go run github.com/dstkit/dst/cmd/dst test ./...
+//	go test -tags dst ./...
+//	dst test ./...
 //
-// The command sets the build tag dst, so start simulation tests with that constraint. In an
-// ordinary build, [Run] fails its test. If an ordinary build sets the tag dst, the binary exits
-// with status 2 before any test runs.
+// Both set the build tag dst, so start simulation tests with that constraint. Without the tag, [Run]
+// fails its test.
 //
 // # Seeds
 //

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/handover"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // The tag asks for simulation, but the simulator is not in this binary. A test binary hands over to
@@ -16,6 +17,6 @@ func init() {
 	if testing.Testing() {
 		handover.Start()
 	}
-	fmt.Fprintln(os.Stderr, noSimulator("./..."))
+	fmt.Fprintln(os.Stderr, noSimulator(rerun.Default+" ./..."))
 	os.Exit(2)
 }

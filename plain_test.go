@@ -24,7 +24,7 @@ func TestRunWithoutSimulator(t *testing.T) {
 	cmd := exec.Command(exe, "-test.run=^TestRunWithoutSimulator$")
 	cmd.Env = append(os.Environ(), "DST_CHILD=1")
 	out, err := cmd.CombinedOutput()
-	const want = "plain_test.go:17: dst: this test binary was built without the simulator; run: go run "
+	const want = "plain_test.go:17: dst: this test binary was built without the simulator; run: go test -tags dst "
 	if err == nil || !strings.Contains(string(out), want) || strings.Count(string(out), "plain_test.go") != 1 {
 		t.Errorf("want a failure that says %q once, got %v:\n%s", want, err, out)
 	}

@@ -119,7 +119,8 @@
 // In a simulation build, the functions use the simulated disk if a host calls them. Called from
 // anywhere else (the test's body, other tests, the initialisation of packages), functions that
 // open, read or change files, run programs or ask about the machine do not reach the real
-// machine: they return an error of std's types that wraps [sched.ErrNotOnHost].
+// machine: they return an error of std's types that wraps [sched.ErrNotOnHost]. With the tag dstswap,
+// that holds only in a world.
 // Methods, such as those of [File] and [Root], are those of std's types, and always work. So do
 // the functions for environment and identity of the process. The folders ioutil and filepath have
 // the drop-ins for io/ioutil and path/filepath, since the names collide.

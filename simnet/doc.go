@@ -258,7 +258,7 @@
 // In a simulation build, the functions do on a host what the host's kernel makes of
 // them. Elsewhere (in the test's body, in other tests, while packages are initialised), what
 // dials, listens or looks up gets an error, of std's types, around
-// [sched.ErrNotOnHost], instead of reaching the real machine.
+// [sched.ErrNotOnHost], instead of reaching the real machine. With the tag dstswap, that holds only in a world.
 // Methods, such as those of [Dialer], [ListenConfig] and [Resolver], are those of std's types: they are
 // not refused.
 package simnet

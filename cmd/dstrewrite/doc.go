@@ -45,6 +45,8 @@
 //
 // # Swap
 //
+// With the tag dstswap, a forwarded command swaps imports in its own build, and writes no file.
+//
 // Swap gives each file that imports net, time, os, io/ioutil, path/filepath, math/rand,
 // math/rand/v2 or crypto/rand a twin, FILE_dst.go, that imports the drop-in packages
 // simnet, simtime, simfs and simrand instead and is built with the tag dst; the original is

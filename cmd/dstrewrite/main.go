@@ -27,6 +27,7 @@ Examples:
 
 	dstrewrite test ./...                     test all packages in simulation
 	dstrewrite test -race -run TestSync .     with go test flags
+	dstrewrite test -tags dstswap ./...       with imports swapped, in this build only
 	go tool dstrewrite test ./...             when your go.mod has it as a tool
 	dstrewrite vet -vettool=dstvet -sim .     find nondeterminism that remains in simulation
 	eval "$(dstrewrite env)"                  for this shell
