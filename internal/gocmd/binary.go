@@ -39,7 +39,7 @@ func (p Program) BuildBinary(path string, args []string, wrapper Wrapper, progre
 		return nil, err
 	}
 	p.announce(t, tree, inv.Flags, progress)
-	err = wrapper(inv, os.Stderr, func(flags, env []string) error {
+	err = wrapper(inv, progress, func(flags, env []string) error {
 		// With -c, the binary would have debugging information, and differ from that of dst test.
 		build := recordCommit(dir, slices.Clone(line), nil).override(append(flags, "-o="+path, "-exec=true", "-vet=off", "-count=1")...)
 		vars := slices.Concat(pinned(tree, executable()), variables(env), []variable{noGoflags})

@@ -17,7 +17,10 @@ import (
 // Swap is a [gocmd.Wrapper] that swaps imports if the command has [linked.SwapTag]. It covers the
 // packages of the command itself, since only the linker knows its programs.
 func Swap(inv *gocmd.Invocation, stderr io.Writer, run func(flags, env []string) error) error {
-	if !slices.Contains(tagsOf(inv), linked.SwapTag) {
+	if hasSwapTag(inv) && inv.Covers() {
+		_, _ = fmt.Fprintf(stderr, "dst: the tag %s is ignored, since Go's coverage tool does not read overlays\n", linked.SwapTag) // only advice
+	}
+	if !hasSwapTag(inv) || inv.Covers() {
 		err := run(nil, nil)
 		if errors.Is(err, gocmd.ExitCode(1)) && !gocmd.Interrupted() {
 			blameTwins(inv, stderr)
@@ -80,9 +83,11 @@ func tagsOf(inv *gocmd.Invocation) []string {
 	return tags
 }
 
+func hasSwapTag(inv *gocmd.Invocation) bool { return slices.Contains(tagsOf(inv), linked.SwapTag) }
+
 // swaps reports whether the imports of a source are swapped in this build.
 func (b *builder) swaps(s source) bool {
-	return s.version == "" && slices.Contains(tagsOf(b.parent), linked.SwapTag)
+	return s.version == "" && hasSwapTag(b.parent) && !b.parent.Covers()
 }
 
 // isEditable reports whether a directory has the user's own code, and not a copy of a dependency.
