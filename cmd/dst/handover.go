@@ -13,6 +13,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
+	"time"
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/handover"
@@ -43,11 +45,26 @@ func takeOver(args []string, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if handover.IsTemporary(o.binary) {
+		go endWithParent()
+	}
 	user := o.process.Stderr()
 	if container != nil {
 		return o.runInContainer(container, args[1:], stdout, user)
 	}
 	return runBinary(o, o.arguments(args[1:]), user)
+}
+
+// endWithParent interrupts this process once its parent has ended. Go test passes no signal on.
+//
+//dst:ignore wallclock,escape a command, outside of worlds
+func endWithParent() {
+	for parent := os.Getppid(); os.Getppid() == parent; {
+		time.Sleep(time.Second / 2)
+	}
+	if self, err := os.FindProcess(os.Getpid()); err == nil {
+		_ = self.Signal(syscall.SIGTERM) // a process may signal itself
+	}
 }
 
 // arguments returns those of a go test that builds the same tests, and passes them some arguments.
@@ -57,6 +74,7 @@ func (o *origin) arguments(args []string) []string {
 
 // runInContainer has the launcher's container build and run the tests.
 func (o *origin) runInContainer(container *launcher.Settings, args []string, stdout, user io.Writer) error {
+	o.dir = gocmd.Physical(o.dir) // as the launcher mounts it
 	if err := os.Setenv(rerun.Called, strings.Join(o.called, "\n")); err != nil {
 		return err
 	}

@@ -46,16 +46,18 @@ func runBinary(o *origin, args []string, user io.Writer) error {
 	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
 	began := time.Now()                      //dst:ignore wallclock a command, outside of worlds
 
+	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command has accepted them
+	path := filepath.Join(dir, filepath.Base(o.binary))
 	var binary *gocmd.Binary
-	build := func() (done string, err error) {
-		printNotices(user, dialect.Unread(os.Environ(), dialect.TestSettings))
-		binary, err = buildBinaries(filepath.Join(dir, filepath.Base(o.binary)), args, user)
-		return "done", err
-	}
 	stop := explainTimeout()
-	_, err = handover.Once(o.binary, firstBuild, build)
-	if err == nil && binary == nil {
-		_, err = build()
+	_, err = handover.Once(o.binary, firstBuild, func() (done string, err error) {
+		printNotices(user, dialect.Unread(os.Environ(), dialect.TestSettings))
+		printNotices(user, undivided(nil, line.BinaryFlags()))
+		binary, err = buildBinaries(path, line, user)
+		return "done", err
+	})
+	if err == nil && binary == nil { // another package was the first
+		binary, err = buildBinaries(path, line, user)
 	}
 	stop()
 	if err != nil {
@@ -68,8 +70,8 @@ func runBinary(o *origin, args []string, user io.Writer) error {
 }
 
 // buildBinaries builds the tests into a file, and beside it those for -dst.race if they are needed.
-func buildBinaries(path string, args []string, user io.Writer) (*gocmd.Binary, error) {
-	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command has accepted them
+func buildBinaries(path string, line gocmd.Line, user io.Writer) (*gocmd.Binary, error) {
+	args := line.Words()
 	needsRace, err := needsRaceBuilds(line)
 	if err != nil {
 		return nil, err

@@ -17,13 +17,11 @@ type Binary struct {
 	t    *seam.Toolchain
 	tree *seam.Tree
 	line Line
+	vars []variable // of its go commands
 }
 
-// noGoflags hides GOFLAGS from the go command. An empty value would not override go env -w.
-var noGoflags = variable{"GOFLAGS", "-buildvcs=false"}
-
-// BuildBinary writes to a new file the binary that go test would run for some arguments, which include
-// those of GOFLAGS. The errors of the build go to this process's standard error.
+// BuildBinary writes to a new file the binary that go test would run for some arguments. They begin
+// with -C and an absolute path, and include GOFLAGS. Errors of the build go to this process's standard error.
 func (p Program) BuildBinary(path string, args []string, wrapper Wrapper, progress io.Writer) (*Binary, error) {
 	line, err := setTags(parse("test", args), nil)
 	if err != nil {
@@ -34,7 +32,9 @@ func (p Program) BuildBinary(path string, args []string, wrapper Wrapper, progre
 	if err != nil {
 		return nil, err
 	}
-	inv, err := invocationFor(t, tree, "test", nil, line)
+	// An empty GOFLAGS would not override go env -w. PWD keeps the symbolic links in the directory.
+	vars := append(pinned(tree, executable()), variable{"GOFLAGS", "-buildvcs=false"}, variable{"PWD", dir})
+	inv, err := invocationFor(t, "test", nil, line, vars)
 	if err != nil {
 		return nil, err
 	}
@@ -42,17 +42,16 @@ func (p Program) BuildBinary(path string, args []string, wrapper Wrapper, progre
 	err = wrapper(inv, progress, func(flags, env []string) error {
 		// With -c, the binary would have debugging information, and differ from that of dst test.
 		build := recordCommit(dir, slices.Clone(line), nil).override(append(flags, "-o="+path, "-exec=true", "-vet=off", "-count=1")...)
-		vars := slices.Concat(pinned(tree, executable()), variables(env), []variable{noGoflags})
-		return runChild(append([]string{t.Go(), "test"}, build.Words()...), environ(vars), io.Discard)
+		return runChild(append([]string{t.Go(), "test"}, build.Words()...), environ(slices.Concat(vars, variables(env))), io.Discard)
 	})
-	return &Binary{path: path, t: t, tree: tree, line: line}, err
+	return &Binary{path: path, t: t, tree: tree, line: line, vars: vars}, err
 }
 
 // Run runs the tests in the working directory, and then prints their notices. Called is how the user
 // has called the go command, up to the word test. User is the process at whose terminal the user waits.
 func (b *Binary) Run(called []string, user Process, stderr io.Writer) error {
-	vars := append(pinned(b.tree, executable()),
-		variable{rerun.Variable, shellWords(append(called, "test"))}, variable{rerun.Tagged, "1"}, variable{rerun.Terminal, terminal(user)})
+	again := shellWords(slices.Concat(called, []string{"test"}, b.line.Flags().Args(rerunFlags...)))
+	vars := append(pinned(b.tree, executable()), variable{rerun.Variable, again}, variable{rerun.Tagged, "1"}, variable{rerun.Terminal, terminal(user)})
 	return runTests(append([]string{b.path}, b.line.Args()...), vars, stderr, nil)
 }
 
@@ -68,7 +67,7 @@ func (b *Binary) Sources() (paths []string, err error) {
 		b.line.Flags().Args("tags", "mod", "modfile", "overlay", "race", "asan", "msan"), []string{"--"})
 	for _, patterns := range [][]string{b.line.Packages(), {Module + "/cmd/dst"}} { // files cannot be listed with packages
 		cmd := exec.Command(b.t.Go(), append(args, patterns...)...) //nolint:gosec,noctx // the user's own command line
-		cmd.Env = environ(append(pinned(b.tree, executable()), noGoflags))
+		cmd.Env = environ(b.vars)
 		list, err := Decode[listed](Output(cmd))
 		if err != nil {
 			return nil, err

@@ -28,9 +28,12 @@ func shellWords(args []string) string {
 	return strings.Join(words, " ")
 }
 
+// rerunFlags change what is tested, so a rerun needs them too. The tests add -race and -tags themselves.
+var rerunFlags = []string{"gcflags", "ldflags", "modfile", "overlay"}
+
 // testCommand returns how tests are run, for them to name when a seed fails.
-func testCommand(chdir []string) string {
-	return Command(append([]string{"test"}, chdir...)...)
+func testCommand(flags []string) string {
+	return Command(append([]string{"test"}, flags...)...)
 }
 
 // Called returns how this program was called, up to its arguments. If that was by go run

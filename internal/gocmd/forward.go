@@ -31,6 +31,7 @@ func (p Program) Test(args []string, wrapper Wrapper, stderr io.Writer, watch *W
 
 func (p Program) forward(command string, args []string, wrapper Wrapper, stderr io.Writer, watch *Watch) error {
 	line := parse(command, args)
+	again := testCommand(slices.Concat(line.Chdir().Words(), line.Flags().Args(rerunFlags...)))
 	dir := line.Chdir().Flags().Value("C")
 	t, tree, err := Prepare(dir, stderr)
 	if err != nil {
@@ -59,14 +60,14 @@ func (p Program) forward(command string, args []string, wrapper Wrapper, stderr 
 	if err != nil {
 		return err
 	}
-	inv, err := invocationFor(t, tree, command, inherited, line)
+	vars := append(pinned(tree, executable()), variable{rerun.Variable, again}, variable{rerun.Terminal, terminal(ownProcess)})
+	inv, err := invocationFor(t, command, inherited, line, vars)
 	if err != nil {
 		return err
 	}
 	if command != "list" {
 		p.announce(t, tree, inv.Flags, stderr)
 	}
-	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(line.Chdir().Words())}, variable{rerun.Terminal, terminal(ownProcess)})
 	return wrapper(inv, stderr, func(flags, env []string) error {
 		argv := append([]string{t.Go(), command}, line.override(flags...).Words()...)
 		vars := append(vars, variables(env)...)

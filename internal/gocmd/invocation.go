@@ -37,12 +37,23 @@ func NewInvocation(t *seam.Toolchain, tree *seam.Tree, dir string) (*Invocation,
 	return &Invocation{Go: t.Go(), Dir: dir, Env: environ(pinned(tree, executable())), Flags: flags, ModCache: t.GOMODCACHE}, nil
 }
 
-// invocationFor describes the go command that will run a command line, given the flags of GOFLAGS.
-func invocationFor(t *seam.Toolchain, tree *seam.Tree, verb string, inherited Flags, line Line) (*Invocation, error) {
+// invocationFor describes the go command that will run a command line, given the flags of GOFLAGS and
+// the variables to set.
+func invocationFor(t *seam.Toolchain, verb string, inherited Flags, line Line, vars []variable) (*Invocation, error) {
 	dir, err := filepath.Abs(line.Chdir().Flags().Value("C"))
-	inv := &Invocation{Go: t.Go(), Dir: dir, Env: environ(pinned(tree, executable())), Verb: verb, ModCache: t.GOMODCACHE}
+	inv := &Invocation{Go: t.Go(), Env: environ(vars), Verb: verb, ModCache: t.GOMODCACHE}
 	inv.Flags, inv.Packages = slices.Concat(inherited, line.Flags()), line.Packages()
+	inv.setDir(Physical(dir))
 	return inv, err
+}
+
+// setDir sets the directory, given its physical path. Like os.Getwd, it keeps the symbolic links in
+// PWD: file names are part of compiled packages, and of overlays.
+func (inv *Invocation) setDir(physical string) {
+	inv.Dir = physical
+	if resolved, err := filepath.EvalSymlinks(inv.Getenv("PWD")); err == nil && resolved == physical {
+		inv.Dir = inv.Getenv("PWD")
+	}
 }
 
 // InvocationOf describes a go command that has not been started.
@@ -92,12 +103,9 @@ func readInvocation(proc, exe, verb string, line Line) (*Invocation, error) {
 	if err := errors.Join(envErr, dirErr, flagsErr); err != nil {
 		return nil, err
 	}
-	inv := &Invocation{Go: exe, Dir: dir, Env: env, Flags: append(flags, line.Flags()...), Packages: line.Packages(), ModCache: os.Getenv("GOMODCACHE")}
+	inv := &Invocation{Go: exe, Env: env, Flags: append(flags, line.Flags()...), Packages: line.Packages(), ModCache: os.Getenv("GOMODCACHE")}
 	inv.Verb, inv.Process = verb, Process(proc)
-	// Like os.Getwd, keep the symbolic links in PWD: file names are part of compiled packages.
-	if resolved, err := filepath.EvalSymlinks(inv.Getenv("PWD")); err == nil && resolved == dir {
-		inv.Dir = inv.Getenv("PWD")
-	}
+	inv.setDir(dir)
 	return inv, nil
 }
 

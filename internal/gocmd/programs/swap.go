@@ -99,9 +99,15 @@ func (b *builder) isEditable(dir string) bool {
 // swapImports adds to c's overlay the swapped files of some packages and of their dependencies, where
 // those are the user's own code. Tests keep their imports, so that they can read test data.
 func (b *builder) swapImports(c *goCommand, patterns []string, listFlags ...string) error {
-	g, err := c.list(patterns, append(listFlags, "-deps")...)
+	g, err := c.list(patterns, append(listFlags, "-deps", "-json=EmbedFiles")...)
 	if err != nil {
 		return err
+	}
+	embedded := map[string]bool{} // the overlay would change them as data too
+	for _, p := range g {
+		for _, name := range p.EmbedFiles {
+			embedded[filepath.Join(p.Dir, name)] = true
+		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(g)) {
 		p := g[path]
@@ -109,7 +115,7 @@ func (b *builder) swapImports(c *goCommand, patterns []string, listFlags ...stri
 		if p.shared() || isGenerated || !b.isEditable(p.Dir) {
 			continue
 		}
-		if err := swapPackage(c.overlay, p); err != nil {
+		if err := swapPackage(c.overlay, p, embedded); err != nil {
 			return err
 		}
 	}
@@ -117,13 +123,13 @@ func (b *builder) swapImports(c *goCommand, patterns []string, listFlags ...stri
 	return err
 }
 
-func swapPackage(overlay *gocmd.Overlay, p *listedPackage) error {
+func swapPackage(overlay *gocmd.Overlay, p *listedPackage, embedded map[string]bool) error {
 	sources := map[string][]byte{}
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
-		if strings.HasSuffix(name, "_test.go") {
+		file := filepath.Join(p.Dir, name)
+		if strings.HasSuffix(name, "_test.go") || embedded[file] {
 			continue
 		}
-		file := filepath.Join(p.Dir, name)
 		source, err := overlay.ReadFile(file)
 		if err != nil {
 			return err

@@ -66,6 +66,9 @@ func commandsFor(pattern string, set *setting.Settings, verbose bool) Commands {
 		flags += " -dst.stalls=" + set.Stalls.Max.String()
 	}
 	run, binary, pkg := rerun.Word(pattern), rerun.Word(Args[0]), rerun.Word(Package())
+	if pkg == "." { // the tests were named by their files
+		pkg = rerun.Word(Dir)
+	}
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
 	c := Commands{Rerun: binary + args, Race: binary + args, Debug: "dlv exec " + binary + " --" + args}
 	if Flag("paniconexit0") == "true" || tagged() { // go test sets the flag
