@@ -45,6 +45,8 @@ func (t *Test) headline() string {
 		return fmt.Sprintf("%s did not stay up: after %s it %s", name, text.Span(o.Exit.At-o.Boot), text.OneLine(o.Exit.Text))
 	case o.Failure != "":
 		return fmt.Sprintf("the simulation of %s failed: %s", name, o.Failure)
+	case len(o.Ports) > 0:
+		return name + " listens, but no request reached it; if it has stopped reading after an error or two idle minutes, that may be a bug"
 	}
 	return name + " stayed up, but served no TCP or UDP port"
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/service/discover"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 func TestOnlyAnUneditedTestIsReplaceable(t *testing.T) {
@@ -65,5 +66,19 @@ func TestAdviceFollowsFromTheRun(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A program that no longer reads its port may have a bug. It lacks no argument.
+func TestAdviceForAPortThatIsNotRead(t *testing.T) {
+	for _, ports := range [][]observer.Port{nil, {{Network: "udp"}}} {
+		seen := new(discover.Observation)
+		seen.Ports = ports
+		test := &Test{target: new(target), survey: discover.NewSurvey(programs.Location{}, nil), seen: seen}
+		got := test.headline() + test.advice()
+		listens := ports != nil
+		if strings.Contains(got, "stopped reading") != listens || strings.Contains(got, "served no") == listens {
+			t.Errorf("with the ports %v, got:\n%s", ports, got)
+		}
 	}
 }
