@@ -8,6 +8,7 @@ import (
 	"os"
 	"strconv"
 	"syscall"
+	"time"
 )
 
 const (
@@ -50,9 +51,12 @@ func start() error {
 	return &os.PathError{Op: "exec", Path: path, Err: err}
 }
 
+// parentFile returns the path of a file about the parent process, which only Linux has.
+func parentFile(name string) string { return "/proc/" + strconv.Itoa(os.Getppid()) + "/" + name }
+
 // isDebugged reports whether a debugger has started this process. It could not follow the handover.
 func isDebugged() bool {
-	parent, _ := os.ReadFile("/proc/" + strconv.Itoa(os.Getppid()) + "/comm") // only Linux has it
+	parent, _ := os.ReadFile(parentFile("comm"))
 	switch string(parent) {
 	case "dlv\n", "dlv-dap\n", "gdb\n", "lldb-server\n":
 		return true
@@ -60,8 +64,22 @@ func isDebugged() bool {
 	return false
 }
 
+// announce tells the user of go test about a long build. It writes to no regular file, in which the
+// go command would overwrite the line.
+func announce() {
+	stderr := parentFile("fd/2")
+	if info, err := os.Stat(stderr); err == nil && !info.Mode().IsRegular() {
+		_ = os.WriteFile(stderr, []byte("dst: building the dst command (once per version)\n"), 0) // only progress
+	}
+}
+
 // buildCommand returns the path of the dst command in the go command's cache.
+//
+//dst:ignore wallclock no simulator runs in this binary
 func buildCommand() (string, error) {
+	const quiet = 5 * time.Second
+	defer time.AfterFunc(quiet, announce).Stop()
+
 	// If the module lists the command as a tool, it has pinned or vendored all that the command needs.
 	path, toolErr := goOutput("go", "tool", "-n", command)
 	if toolErr == nil {
