@@ -98,7 +98,8 @@ func addStacks(v *report.Evidence) {
 // compare adds to d how the run differs from milder ones.
 func (q *inquiry) compare(d *report.Diagnosis) {
 	d.CrashSuffices = q.crashSuffices()
-	if d.CrashSuffices {
+	blamesKill := d.Leads && (d.Evidence[0].Topic == report.LostData || slices.ContainsFunc(d.Evidence[0].Events, isKill))
+	if d.CrashSuffices && blamesKill {
 		d.Headline += " A crash suffices: it needs no power loss."
 	}
 	if q.passing == nil {
