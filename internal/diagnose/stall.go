@@ -50,8 +50,13 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 	begun.Delay = 0 // not yet known when the decision was recorded
 	e := q.run.Effects[begun]
 	v := report.Evidence{Topic: report.Stall, Clause: stallClause(e, d.Delay), Events: []*event.Event{e}}
-	// Beside a fault or a longer stall, this one may only set the timing.
-	v.Vague = q.search.Faults() > 0 || slices.ContainsFunc(q.past, isKill) ||
+	// Beside a fault or a longer stall, this one may only set the timing. But it cannot have moved
+	// the test's own faults if all of them came long before it.
+	isNearOrLater := func(f *event.Event) bool {
+		return (isKill(f) || f.Kind == event.Script) && f.At > e.At-longWait
+	}
+	besideKill := slices.ContainsFunc(q.past, isKill) && slices.ContainsFunc(q.past, isNearOrLater)
+	v.Vague = q.search.Faults() > 0 || besideKill ||
 		slices.ContainsFunc(q.search.Made, func(other sched.Decision) bool { return other.Delay > d.Delay })
 	shorter := shrink.Shorter(d.Delay)
 	if shorter > 0 && q.withStall(d, shorter).Passed {
