@@ -226,6 +226,7 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		_, err = stdout.Write(source)
 	case failure == nil:
 		fmt.Fprintln(stdout, "run it:", command)
+		fmt.Fprintln(stdout, "many bugs need more seeds:", command, "-dst.seeds=300")
 	}
 	return cmp.Or(failure, err)
 }
