@@ -252,6 +252,8 @@ func (c check) String() string {
 	}
 	if c.Request.Method == observer.Deliver {
 		verb = "accepts"
+	} else if len(c.Request.Payload) > 0 { // a response does not show that the port speaks the protocol
+		verb = "returns some data for"
 	}
 	return port + " " + verb + " " + c.Request.Name
 }

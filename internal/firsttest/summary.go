@@ -94,7 +94,7 @@ func abridge(lines []string, n int) []string {
 	if len(lines) <= 2*n+1 {
 		return lines
 	}
-	return slices.Concat(lines[:n], []string{fmt.Sprintf("(%d more)", len(lines)-2*n)}, lines[len(lines)-n:])
+	return slices.Concat(lines[:n], []string{fmt.Sprintf("… %d others not shown …", len(lines)-2*n)}, lines[len(lines)-n:])
 }
 
 // Summary lists what the service did, and what init did for it.
@@ -104,13 +104,9 @@ func (t *Test) Summary() string {
 	if pkg := t.cgoPackage(); pkg != "" {
 		b.add("cgo", pkg+" calls C, so the test uses dst.Executable: no goroutine schedules, race detector or probes")
 	}
+	t.describeChecks(&b)
 	for i, p := range o.Ports {
-		if at := slices.IndexFunc(t.checks, func(c check) bool { return c.Network == p.Network && c.Addr == p.Addr }); at >= 0 {
-			b.add("serves", t.checks[at].describe())
-			for _, u := range t.checks[at].usesByPath() {
-				b.add("serves", fmt.Sprintf("GET %s with %s (%d)", u.Path, u.Host, u.Status))
-			}
-		} else if p.Request.Method == "" {
+		if p.Request.Method == "" {
 			b.add("ignored", fmt.Sprintf("%s %v: no request reached the program there", p.Network, p.Addr))
 		}
 		for _, a := range o.Plan.Skip {
@@ -133,6 +129,29 @@ func (t *Test) Summary() string {
 	}
 	b.add("dials", abridge(dials, 2)...)
 	return b.String()
+}
+
+// describeChecks lists what the service serves. The addresses of a port that act alike share a line.
+func (t *Test) describeChecks(b *table) {
+	addrs := map[string][]string{}
+	for _, c := range t.checks {
+		addrs[c.describe()] = append(addrs[c.describe()], c.Addr.String())
+	}
+	for _, c := range t.checks {
+		line := c.describe()
+		switch all := addrs[line]; {
+		case all[0] != c.Addr.String():
+			continue
+		case len(all) > 1:
+			line += ", at " + text.List(all)
+		case c.Loopback():
+			line += ", on loopback only"
+		}
+		b.add("serves", line)
+		for _, u := range c.usesByPath() {
+			b.add("serves", fmt.Sprintf("GET %s with %s (%d)", u.Path, u.Host, u.Status))
+		}
+	}
 }
 
 // settingsFor returns the variables that init has set for the database on a host.
@@ -204,14 +223,13 @@ func (t *Test) describeStart(b *table) {
 
 func (c check) describe() string {
 	s := c.String()
-	switch c.Request.Method {
-	case observer.Get:
+	switch {
+	case c.Request.Method == observer.Get:
 		s += fmt.Sprintf(" (GET %s: %d)", c.Request.Path, c.Status)
-	case observer.Deliver:
+	case c.Request.Method == observer.Deliver:
 		s += " (no response)"
-	}
-	if c.Loopback() {
-		s += ", on loopback only"
+	case len(c.Request.Payload) > 0:
+		s += " (not decoded; it may be an error)"
 	}
 	return s
 }
