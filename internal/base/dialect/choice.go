@@ -111,5 +111,6 @@ func (c Choice) Move(seeds Seeds) (Seeds, error) {
 //dst:ignore wallclock outside of worlds
 var newSeed = sync.OnceValue(func() uint64 { return uint64(time.Now().UnixMicro()) })
 
-// thousands matches a count or a range in which the commas could be thousands separators.
-var thousands = regexp.MustCompile(`(^|-)[1-9]\d{0,2}(,\d{2,3})*,\d{3}($|-)`)
+// thousands matches a count or a range in which the commas could be thousands separators,
+// as in 1,234,567 or in the Indian 12,34,567.
+var thousands = regexp.MustCompile(`(^|-)([1-9]\d{0,2}(,\d{3})*|[1-9]\d?(,\d{2})+),\d{3}($|-)`)

@@ -52,3 +52,20 @@ func TestNewSeeds(t *testing.T) {
 		t.Errorf("got %v and %v, error %v; want the same ten large seeds", a, b, err)
 	}
 }
+
+func TestDoubtAboutThousandsSeparators(t *testing.T) {
+	for list, want := range map[string]bool{
+		"2,500":            true,
+		"1,234,567":        true,
+		"12,34,567":        true,
+		"1-2,500":          true,
+		"15,19,35,100,102": false,
+		"123,45,678":       false,
+		"15,19,35,52,63,100,102,104,105,124,148,152": false,
+	} {
+		_, doubt, err := Choice{Seeds: Value{Text: list}}.Requested()
+		if err != nil || (doubt != "") != want {
+			t.Errorf("%s: got the doubt %q and the error %v, want a doubt: %t", list, doubt, err, want)
+		}
+	}
+}
