@@ -151,6 +151,11 @@ func (h *harness) finish(stopped string) {
 	if s.Count.Failed > 0 && s.Count.Ran > 1 {
 		h.t.Logf("%d of %d seeds failed", s.Count.Failed, s.Count.Ran)
 	}
+	for _, rep := range s.Reports {
+		if f := h.cases[rep]; f != nil && !slices.Contains(h.saved, f) {
+			h.t.Logf("saved seed %d as the regression case %s", rep.Seed, f.Path)
+		}
+	}
 	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports), s.Table(), h.writeFront())
 }
 

@@ -62,3 +62,10 @@ func TestDiagnosisSurvives(t *testing.T) {
 	})
 	child.Result{Out: stderr.String(), Failed: err != nil}.Has(t, "one of seven", "same check: 3, 10, 17", "page: ", "remaining seeds: ")
 }
+
+func TestSummaryNamesNewRegressionCases(t *testing.T) {
+	p := newProject(t, "summary")
+	p.run("-dst.seeds=24").Has(t, "saved seed 3 as the regression case testdata/dst/TestChild/3\n")
+	p.run("-dst.seeds=24").Has(t, "one of ten").HasNot(t, "saved seed")
+	p.run("-dst.seed=25").Has(t, "saved seed 25 as the regression case testdata/dst/TestChild/25\n")
+}
