@@ -90,23 +90,27 @@ func isValue(word string) bool {
 // It returns "" if it finds none.
 func KnownPattern(messages, others []string) string {
 	const fewestWords = 3 // a shorter phrase may occur in failures that are yet to be found
-	var phrases, patterns []string
+	var patterns []string
+	var covered *regexp.Regexp // matches what any of the patterns does
 	for _, message := range messages {
-		if slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(message, phrase) }) {
+		if covered != nil && covered.MatchString(message) {
 			continue
 		}
 		phrase := distinctPhrase(message, others)
 		if phrase == "" {
 			return ""
 		}
+		pattern := regexp.QuoteMeta(phrase)
 		if len(strings.Fields(phrase)) < fewestWords {
-			patterns = append(patterns, template(message))
-			continue
+			pattern = template(message)
 		}
-		phrases = append(phrases, phrase)
-		patterns = append(patterns, regexp.QuoteMeta(phrase))
+		patterns = append(patterns, pattern)
+		var err error
+		if covered, err = regexp.Compile(strings.Join(patterns, "|")); err != nil { // invalid UTF-8
+			return ""
+		}
 	}
-	return strings.Join(slices.Compact(patterns), "|")
+	return strings.Join(patterns, "|")
 }
 
 // template returns a pattern for a message with any values.

@@ -34,6 +34,7 @@ type member struct {
 	seed   uint64
 	faults point.Family
 	words  string // see wordsOf
+	text   string // its message
 }
 
 // A check identifies the failures that may share a group.
@@ -83,6 +84,27 @@ func (g *group) others() (list []string) {
 		}
 	}
 	return list
+}
+
+// messages returns those of the group's causes, and of all its members.
+func (g *group) messages() []string {
+	list := slices.Clone(g.texts)
+	for _, m := range g.members {
+		list = append(list, m.text)
+	}
+	return list
+}
+
+// maskDifferences returns the first message, with "_" in place of each word that another one lacks.
+func maskDifferences(messages []string) string {
+	words := strings.Split(messages[0], " ")
+	for i, word := range words {
+		lacksWord := func(message string) bool { return !strings.Contains(" "+message+" ", " "+word+" ") }
+		if slices.ContainsFunc(messages, lacksWord) {
+			words[i] = "_"
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // add adds a seed that has one of the group's causes.

@@ -97,3 +97,39 @@ func firstGroups(s *Sorter) []report.Group {
 	first, _ := s.Groups()
 	return first
 }
+
+func TestKnownPatternMatchesItsWholeRow(t *testing.T) {
+	const other = "bar.example.com.: no response within the timeout"
+	var keys []string
+	for i := range 100 {
+		keys = append(keys, fmt.Sprintf("key %c%c was put but is absent", 'a'+i/10, 'a'+i%10))
+	}
+	for want, row := range map[string][]string{
+		"rcode REFUSED with": {
+			"Foo.example.com.: rcode REFUSED with 0 answers",
+			"fOo.example.com.: rcode REFUSED with 0 answers",
+			"FOO.example.com.: rcode REFUSED with 1 answers",
+		},
+		"acknowledged .* is missing": {`acknowledged "ann" is missing`, `acknowledged "bob" is missing`},
+		"was put but is absent":      keys,
+	} {
+		s := failing(append(row, other)...)
+		if got := len(s.Reports[0].Seeds); got != len(row) {
+			t.Fatalf("%q: the first row has %d seeds, want %d", row[0], got, len(row))
+		}
+		if got := report.KnownPattern(s.Messages(s.Reports[0])); got != want {
+			t.Errorf("%q: got the pattern %q, want %q", row[0], got, want)
+		}
+	}
+}
+
+func TestKnownPatternMatchesNoSeedOfAnotherRow(t *testing.T) {
+	s := failing(
+		"cannot open the index",
+		`the user saw "no such page" and left`,
+		`the user saw "cannot open the index" and left`,
+	)
+	if got := report.KnownPattern(s.Messages(s.Reports[0])); got != "" {
+		t.Errorf("got the pattern %q, which matches seed 3", got)
+	}
+}

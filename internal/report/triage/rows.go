@@ -260,19 +260,19 @@ func (s *Sorter) ReportsLike(rep *report.Report) []*report.Report { return s.row
 // SeedsOf returns the seeds that have failed for the cause of one of s.Reports.
 func (s *Sorter) SeedsOf(rep *report.Report) []uint64 { return s.rowOf(rep).seeds }
 
-// Messages returns a message for each group in the row of one of s.Reports, and some of the other rows.
+// Messages returns the messages in the row of one of s.Reports, and those of the other rows. Each of
+// its own groups starts with what its messages have in common, so that one pattern can cover them.
 func (s *Sorter) Messages(rep *report.Report) (own, others []string) {
-	own = []string{text.FirstLine(rep.Described()[0].Message)}
 	for _, r := range s.rows() {
 		for _, g := range r.groups {
 			if slices.Contains(r.reports, rep) {
-				own = slices.Concat(own, []string{g.Message}, g.texts)
+				own = slices.Concat(own, []string{maskDifferences(g.messages())}, g.messages())
 			} else {
-				others = append(others, g.texts...)
+				others = append(others, g.messages()...)
 			}
 		}
 	}
-	return own, others
+	return append(own, text.FirstLine(rep.Described()[0].Message)), others
 }
 
 // minimized returns the seeds whose minimized runs have shown the row's cause.

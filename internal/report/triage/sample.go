@@ -27,7 +27,7 @@ type sample struct {
 	words string // see wordsOf
 }
 
-func (x sample) member() member { return member{x.Seed, x.Families, x.words} }
+func (x sample) member() member { return member{x.Seed, x.Families, x.words, x.Message} }
 
 // isDiagnosable reports whether reruns can explain the failure. Those of a runaway are worth their cost
 // only if they can remove faults.
