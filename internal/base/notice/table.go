@@ -111,7 +111,7 @@ var (
 	OracleWaitCutShort = define("oracle-wait-cut-short", Doubt,
 		"hosts that poll cut the wait for repeated effects short; after the workload, sleep for %v, or until leases have expired")
 	ExperimentLeftOut = define("experiment-left-out", Doubt,
-		"%s left out %s to save time; seeds 1, 41, 81 and so on always include that")
+		"%s skipped %s to save time, and no seed ran it; to run it, add a seed such as 1, 41 or 81")
 	NoFaults = define("no-faults", Doubt,
 		"Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)")
 	ProfileWithoutChaos = define("profile-without-chaos", Doubt,

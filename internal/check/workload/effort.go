@@ -32,10 +32,10 @@ type experiment struct {
 }
 
 var (
-	loadAfterFaults = experiment{"the load of Recovers", often}
-	rareErrors      = experiment{"the wait of Recovers for rare errors to end", rarely}
-	gracefulStops   = experiment{"the check Stops", often}
-	anyGrowth       = experiment{"the repetitions of NoLeaks", rarely}
+	loadAfterFaults = experiment{"the check for recovery under load (Recovers)", often}
+	rareErrors      = experiment{"the check that rare errors end (Recovers)", rarely}
+	gracefulStops   = experiment{"the check for a graceful stop (Stops)", often}
+	anyGrowth       = experiment{"the check for leaks that grow under load (NoLeaks)", rarely}
 	largeGrowth     = experiment{anyGrowth.name, often}
 )
 

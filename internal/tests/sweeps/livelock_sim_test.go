@@ -212,7 +212,8 @@ func TestSavedFailureGetsAllExperiments(t *testing.T) {
 		t.Skip("minimizes failures")
 	}
 	p := newProject(t, "rare-leak")
-	p.run("LARGE=1", "-dst.seed=2").Passes(t).Says(t, "1 seed left out the repetitions of NoLeaks")
+	p.run("LARGE=1", "-dst.seed=2").Passes(t).Says(t,
+		"1 seed skipped the check for leaks that grow under load (NoLeaks)", "to run it, add a seed such as 1, 41 or 81")
 	p.run("-dst.seed=2", "-dst.shrink=1s").Has(t, "file leak")
 	p.run("LARGE=1", "-dst.seeds=kept", "-dst.shrink=0").Has(t, "file leak").HasNot(t, "out of date")
 }
