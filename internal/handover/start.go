@@ -114,8 +114,8 @@ func goOutput(words ...string) (string, error) {
 	}
 	defer stderr.Close() //nolint:errcheck // it has no name
 
-	// With GOCACHEPROG, the go command would not keep the executable.
-	argv := append([]string{"env", "GOCACHEPROG="}, words...)
+	// With GOCACHEPROG, the go command would not keep the executable. GOGC saves a fifth of its time.
+	argv := append([]string{"env", "GOCACHEPROG=", "GOGC=400"}, words...)
 	process, err := os.StartProcess("/usr/bin/env", argv, &os.ProcAttr{Files: []*os.File{nil, stdout, stderr}})
 	if err != nil {
 		return "", err

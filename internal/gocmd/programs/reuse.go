@@ -60,6 +60,9 @@ func Reuse(path string) gocmd.Wrapper {
 		restored, _ := os.Stat(path) // there may be none
 		recordFile := path + ".record"
 		err := Swap(inv, stderr, func(flags, env []string) error {
+			if restored != nil { // little is left to compile, so memory is no concern
+				env = append(env, "GOGC=400")
+			}
 			return run(flags, append(env, recordVariable+"="+recordFile))
 		})
 		if err != nil {
