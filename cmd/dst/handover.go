@@ -85,8 +85,7 @@ func (o *origin) runInContainer(container *launcher.Settings, args []string, std
 	if err != nil {
 		return err
 	}
-	// Without a log, go test does not cache the result. It could not see the container's files.
-	args = slices.DeleteFunc(args, func(arg string) bool { return strings.HasPrefix(arg, logFlag) })
+	args = withoutLog(args) // go test cannot see the container's files
 	_, err = container.Run(append([]string{binaryVerb}, o.arguments(args)...), stdout, user)
 	return err
 }

@@ -47,12 +47,15 @@ func runBinary(o *origin, args []string, user io.Writer) error {
 	began := time.Now()                      //dst:ignore wallclock a command, outside of worlds
 
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command has accepted them
+	warnings := append(dialect.Unread(os.Environ(), dialect.TestSettings), undivided(nil, line.BinaryFlags())...)
+	if len(warnings) > 0 { // a cached result would not repeat them
+		line, _ = gocmd.Syntax{Verb: "test"}.Parse(withoutLog(args))
+	}
 	path := filepath.Join(dir, filepath.Base(o.binary))
 	var binary *gocmd.Binary
 	stop := explainTimeout()
 	_, err = handover.Once(o.binary, firstBuild, func() (done string, err error) {
-		printNotices(user, dialect.Unread(os.Environ(), dialect.TestSettings))
-		printNotices(user, undivided(nil, line.BinaryFlags()))
+		printNotices(user, warnings)
 		binary, err = buildBinaries(path, line, user)
 		return "done", err
 	})
@@ -110,6 +113,11 @@ func explainTimeout() (stop func()) {
 		signal.Stop(quit)
 		close(quit)
 	}
+}
+
+// withoutLog returns arguments with which a binary writes no log, so that go test caches no result.
+func withoutLog(args []string) []string {
+	return slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, logFlag) })
 }
 
 // completeLog adds the sources of a binary that has passed to its log for go test, if it has written

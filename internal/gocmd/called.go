@@ -28,8 +28,15 @@ func shellWords(args []string) string {
 	return strings.Join(words, " ")
 }
 
-// rerunFlags change what is tested, so a rerun needs them too. The tests add -race and -tags themselves.
-var rerunFlags = []string{"gcflags", "ldflags", "modfile", "overlay"}
+// rerunWords returns the parts of a command line that change what is tested, and that a rerun command
+// needs too. The tests add -race, -tags and their package.
+func (l Line) rerunWords() []string {
+	words := l.Flags().Args("gcflags", "ldflags", "modfile", "overlay")
+	if files := l.Packages(); len(files) > 0 && strings.HasSuffix(files[0], ".go") {
+		words = append(words, files...)
+	}
+	return words
+}
 
 // testCommand returns how tests are run, for them to name when a seed fails.
 func testCommand(flags []string) string {

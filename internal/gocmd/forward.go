@@ -31,7 +31,7 @@ func (p Program) Test(args []string, wrapper Wrapper, stderr io.Writer, watch *W
 
 func (p Program) forward(command string, args []string, wrapper Wrapper, stderr io.Writer, watch *Watch) error {
 	line := parse(command, args)
-	again := testCommand(slices.Concat(line.Chdir().Words(), line.Flags().Args(rerunFlags...)))
+	again := testCommand(slices.Concat(line.Chdir().Words(), line.rerunWords()))
 	dir := line.Chdir().Flags().Value("C")
 	t, tree, err := Prepare(dir, stderr)
 	if err != nil {

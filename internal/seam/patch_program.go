@@ -29,6 +29,7 @@ func programPatches() []Patch {
 			{In: "func (ctxt *Link) inittasks(", Find: `[]string{"main..inittask"}`, Replace: "ctxt.dstInitRoots()"},
 			{In: "func (ctxt *Link) inittasks(", Find: "\tldr := ctxt.loader\n", Replace: "\tctxt.dstWriteTable()\n\tctxt.dstIsolate()\n$0"},
 			{In: "func (ctxt *Link) inittaskSym(", Find: "s := r.Sym()", Replace: "s := ctxt.dstPrerequisite(x, r.Sym(), symName)"},
+			{In: "func (ctxt *Link) inittaskSym(", Find: "\tfor !h.empty() {\n", Replace: "\tctxt.dstStartTasks(sched, symName)\n$0"},
 		}},
 		{File: "cmd/link/internal/ld/pcln.go", Edits: []Edit{
 			{In: "func (state *pclntab) generateFuncnametab(", Find: "ctxt.loader.SymName(s)", Replace: plain, Count: 2},

@@ -62,7 +62,7 @@ func build(parent *gocmd.Invocation, req Request) (Response, error) {
 	defer b.close()
 	hasTwins, err := b.checkTwins(b.locateAll(req.Swapped))
 	if err != nil || !hasTwins && len(req.Calls) == 0 {
-		return Response{}, err
+		return Response{Swaps: hasSwapTag(parent)}, err
 	}
 	calls, err := b.locate(req.Calls)
 	if err != nil {
@@ -78,7 +78,8 @@ func build(parent *gocmd.Invocation, req Request) (Response, error) {
 	for _, p := range programs {
 		builds = append(builds, linked.Build{Names: p.Names, Path: p.Path, Digest: p.digest})
 	}
-	return Response{Programs: programs, Bundle: linked.Bundle(builds)}, errors.Join(programsErr, executablesErr)
+	swaps := hasSwapTag(parent) || hasTwins || slices.ContainsFunc(programs, func(p Program) bool { return p.hasTwins })
+	return Response{Programs: programs, Bundle: linked.Bundle(builds), Swaps: swaps}, errors.Join(programsErr, executablesErr)
 }
 
 // programs compiles the programs that calls of dst.Main name, in the order of their first names.
@@ -108,6 +109,12 @@ func (b *builder) programs(calls []Call) ([]Program, error) {
 		p, err := compiled[t.source].program(t)
 		if err != nil {
 			errs = append(errs, first.wrap(b.explainCgo(err, t, first)))
+		}
+		if t.source.version == "" {
+			p.hasTwins, err = b.checkTwins(compiled[t.source].dirs())
+			if err != nil {
+				return nil, first.wrap(err)
+			}
 		}
 		p.digest = b.digest(compiled[t.source], t)
 		for _, c := range callers[t] {
@@ -178,9 +185,6 @@ func (b *builder) compile(s source, paths []string) (graph, error) {
 		return nil, err
 	}
 	g, err := c.list(paths, "-deps", "-export")
-	if err == nil && s.version == "" {
-		_, err = b.checkTwins(g.dirs())
-	}
 	for _, path := range covered {
 		if p := g[path]; p != nil {
 			p.covered = true

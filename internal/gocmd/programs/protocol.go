@@ -23,6 +23,7 @@ type Response struct {
 	Programs []Program
 	Bundle   []byte // see [linked.Bundle]; nil if the go command knows all sources of the binary
 	KeepID   bool   // the caller of the go command checks the other sources: see [Reuse]
+	Swaps    bool   // the binary or a program has twins, or the build has the tag of the swap
 }
 
 // A Func is a function of package dst that names a program.
@@ -55,7 +56,8 @@ type Program struct {
 	Covered   []string  // import paths of the packages that are instrumented for coverage
 	Variables []string  // strings that a process may be given; see [linked.Program.Values]
 
-	digest string // see [linked.Build]
+	digest   string // see [linked.Build]
+	hasTwins bool
 }
 
 // A Package is a compiled package of a program.

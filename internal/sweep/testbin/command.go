@@ -66,13 +66,10 @@ func commandsFor(pattern string, set *setting.Settings, verbose bool) Commands {
 		flags += " -dst.stalls=" + set.Stalls.Max.String()
 	}
 	run, binary, pkg := rerun.Word(pattern), rerun.Word(Args[0]), rerun.Word(Package())
-	if pkg == "." { // the tests were named by their files
-		pkg = rerun.Word(Dir)
-	}
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
 	c := Commands{Rerun: binary + args, Race: binary + args, Debug: "dlv exec " + binary + " --" + args}
 	if Flag("paniconexit0") == "true" || tagged() { // go test sets the flag
-		rest := modes + " -run " + run + " " + pkg + flags
+		rest := modes + " -run " + run + packageArg() + flags
 		c = Commands{Rerun: goTest() + rest, Race: goTest() + " -race" + rest, Debug: "dlv test " + pkg + " --" + args}
 	}
 	c.Settings = strings.TrimSuffix(modes, " -v") + flags
@@ -108,6 +105,16 @@ var ownFlags = sync.OnceValue(func() (words string) {
 
 // Args is the command line of the binary, even if tests replace os.Args.
 var Args = os.Args
+
+// packageArg returns the package of a rerun command, after a space. It is "" if the tests were named
+// by their files, which the dst command has already put into [rerun.Variable].
+func packageArg() string {
+	command, _ := syscall.Getenv(rerun.Variable) // os.Getenv would make it part of go test's cache key
+	if Package() == "." && command != "" && command != rerun.Plain {
+		return ""
+	}
+	return " " + rerun.Word(Package())
+}
 
 // tagged reports whether an ordinary binary with the tag dst has handed over to this one.
 func tagged() bool {
