@@ -57,7 +57,7 @@ func takeOver(args []string, stdout io.Writer) error {
 
 // endWithParent interrupts this process once its parent has ended. Go test passes no signal on.
 //
-//dst:ignore wallclock,escape a command, outside of worlds
+//dst:ignore wallclock a command, outside of worlds
 func endWithParent() {
 	for parent := os.Getppid(); os.Getppid() == parent; {
 		time.Sleep(time.Second / 2)

@@ -45,6 +45,8 @@ printf '%s\n' "$text"`
 
 // afterExit returns a writer that appends to a file when p has exited. Until then, p writes at an
 // offset of its own, and would overwrite what others have appended.
+//
+//dst:ignore escape a command, outside of worlds
 func (p Process) afterExit(f *os.File) io.Writer {
 	cmd := exec.CommandContext(context.Background(), "/bin/sh", "-c", appendLater, filepath.Base(string(p))) //nolint:gosec // a number
 	cmd.Stdout = f

@@ -14,8 +14,6 @@ const (
 )
 
 // duplicate returns a descriptor of p as dup does. That needs the permission to trace p.
-//
-//dst:ignore escape a command, outside of worlds
 func (p Process) duplicate(fd uintptr) (*os.File, error) {
 	pid, err := strconv.ParseUint(filepath.Base(string(p)), 10, 31)
 	if err != nil {
