@@ -35,11 +35,6 @@ func (t *Test) Source() ([]byte, error) {
 	}
 	data := testData{Cgo: t.cgoPackage(), Dependencies: t.dependencies(), Setup: t.setup(t.seen.Plan), Checks: t.checkLines()}
 	data.UDP = t.udpFunctions()
-	for _, c := range t.checks {
-		if c.Network == "udp" && !c.Loopback() {
-			data.Datagrams = append(data.Datagrams, t.expr(c))
-		}
-	}
 	if t.lacksPeers() {
 		data.Setup = append(data.Setup, `w.Fatalf("TODO: the service fails without the hosts that it dials")`)
 	}
@@ -85,9 +80,8 @@ type testData struct {
 	Client       string // the host of Ops
 	Ops          []string
 	UDP          []udpFunction
-	Datagrams    []string // the calls of UDP that the host "client" makes
-	Size         int      // of a cluster
-	Quorum       bool     // its nodes fail without each other
+	Size         int  // of a cluster
+	Quorum       bool // its nodes fail without each other
 }
 
 // observerTest returns the test that starts package observer, for the directory dir. The tool may
