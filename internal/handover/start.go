@@ -43,7 +43,7 @@ func start() error {
 	if err != nil {
 		return err
 	}
-	path, err := Once(binary, "dst-command", buildCommand)
+	path, err := Once(binary, "dst-command", func() (string, error) { return Remembered(buildCommand) })
 	if err != nil {
 		return err
 	}

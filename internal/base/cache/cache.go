@@ -30,7 +30,7 @@ const (
 	GOROOTs      Kind = "goroot"    // for simulation builds; they link to Tools
 	Tools        Kind = "tools"     // patched compilers and linkers
 	Built        Kind = "built"     // marks that a standard library was compiled
-	Executables  Kind = "bin"       // copies of the dst command, for dst env
+	Executables  Kind = "bin"       // copies of the dst command for dst env, and its paths for go test -tags dst
 	Sources      Kind = "source"    // copies of dst's module, for dst hunt
 	Revisions    Kind = "revisions" // git commits, for dst.Main
 	Versions     Kind = "versions"  // wrappers of module versions, for dst.Main
