@@ -100,7 +100,8 @@ func findOrigin(binary string) (*origin, error) {
 	o := &origin{binary: binary, packages: []string{pkg}, called: []string{"go"}}
 	parent, err := gocmd.Ancestor()
 	isTemporary := handover.IsTemporary(binary)
-	if err == nil && parent.Verb == "test" && (isTemporary || parent.Process.IsParent()) {
+	underGoTest := err == nil && parent.Verb == "test"
+	if underGoTest && (isTemporary || parent.Process.IsParent()) {
 		o.follow(parent)
 		return o, nil
 	}

@@ -97,7 +97,7 @@ func (r *recording) ownEntries(status error, handovers []report.Handover) (list 
 		r.watch.Failed = append(r.watch.Failed, "")
 	}
 	for _, pkg := range r.watch.Failed {
-		if pkg == "command-line-arguments" {
+		if pkg == filesPackage {
 			pkg = "." // as in the results
 		}
 		if !slices.ContainsFunc(handovers, func(h report.Handover) bool { return h.Entry.Package == pkg }) {

@@ -80,8 +80,9 @@ func (t *Test) nextFlags() (what string, flags, args []string) {
 	flags, args = append(t.guesses(), t.options.Flags...), o.Plan.Args
 	own := filepath.Join(t.target.Module.Dir, ".env")
 	variable := t.survey.NamedVariable(o)
+	hasEnvFile := gocmd.Exists(own) && !gocmd.IsDir(own)
 	switch {
-	case variable != "" && gocmd.Exists(own) && !gocmd.IsDir(own) && t.options.EnvFiles == nil:
+	case variable != "" && hasEnvFile && t.options.EnvFiles == nil:
 		return "To pass your own variables", append(slices.Clip(t.options.Flags), "-env-file", relative(t.cwd, own)), args
 	case variable != "":
 		return "To set the variable that it names, replace VALUE in", append(flags, "-env", variable+"=VALUE"), args

@@ -100,7 +100,8 @@ func (t *Test) advice() string {
 func mayHavePeers(o *discover.Observation) bool {
 	for _, d := range o.Dials {
 		isTwin := func(e discover.Dial) bool { return e.Network == d.Network && e.Port == d.Port && e.Host != d.Host }
-		if d.Network != "unix" && d.Port != 80 && d.Port != 443 && slices.ContainsFunc(o.Dials, isTwin) {
+		isWebsite := d.Port == 80 || d.Port == 443
+		if d.Network != "unix" && !isWebsite && slices.ContainsFunc(o.Dials, isTwin) {
 			return true
 		}
 	}

@@ -21,6 +21,7 @@ type builder struct {
 	temp    string            // removed after the build
 
 	variables map[string]string // see [Request]
+	hasTwins  bool              // checkTwins has found some
 }
 
 // A source is a module in which the go command builds programs.
@@ -60,9 +61,11 @@ func build(parent *gocmd.Invocation, req Request) (Response, error) {
 		return Response{}, err
 	}
 	defer b.close()
-	hasTwins, err := b.checkTwins(b.locateAll(req.Swapped))
-	if err != nil || !hasTwins && len(req.Calls) == 0 {
-		return Response{Swaps: hasSwapTag(parent)}, err
+	if err := b.checkTwins(b.locateAll(req.Swapped)); err != nil {
+		return Response{}, err
+	}
+	if !b.hasTwins && len(req.Calls) == 0 {
+		return Response{Swaps: hasSwapTag(parent)}, nil
 	}
 	calls, err := b.locate(req.Calls)
 	if err != nil {
@@ -78,7 +81,7 @@ func build(parent *gocmd.Invocation, req Request) (Response, error) {
 	for _, p := range programs {
 		builds = append(builds, linked.Build{Names: p.Names, Path: p.Path, Digest: p.digest})
 	}
-	swaps := hasSwapTag(parent) || hasTwins || slices.ContainsFunc(programs, func(p Program) bool { return p.hasTwins })
+	swaps := hasSwapTag(parent) || b.hasTwins
 	return Response{Programs: programs, Bundle: linked.Bundle(builds), Swaps: swaps}, errors.Join(programsErr, executablesErr)
 }
 
@@ -105,16 +108,15 @@ func (b *builder) programs(calls []Call) ([]Program, error) {
 			if compiled[t.source], err = compile(t.source, paths[t.source]); err != nil {
 				return nil, errors.Join(append(errs, first.wrap(err))...)
 			}
+			if t.source.version == "" {
+				if err := b.checkTwins(compiled[t.source].dirs()); err != nil {
+					return nil, first.wrap(err)
+				}
+			}
 		}
 		p, err := compiled[t.source].program(t)
 		if err != nil {
 			errs = append(errs, first.wrap(b.explainCgo(err, t, first)))
-		}
-		if t.source.version == "" {
-			p.hasTwins, err = b.checkTwins(compiled[t.source].dirs())
-			if err != nil {
-				return nil, first.wrap(err)
-			}
 		}
 		p.digest = b.digest(compiled[t.source], t)
 		for _, c := range callers[t] {

@@ -56,8 +56,7 @@ type Program struct {
 	Covered   []string  // import paths of the packages that are instrumented for coverage
 	Variables []string  // strings that a process may be given; see [linked.Program.Values]
 
-	digest   string // see [linked.Build]
-	hasTwins bool
+	digest string // see [linked.Build]
 }
 
 // A Package is a compiled package of a program.

@@ -17,25 +17,31 @@ import (
 // Swap is a [gocmd.Wrapper] that swaps imports if the command has [linked.SwapTag]. It covers the
 // packages of the command itself, since only the linker knows its programs.
 func Swap(inv *gocmd.Invocation, stderr io.Writer, run func(flags, env []string) error) error {
-	if hasSwapTag(inv) && inv.Covers() {
+	if usesOverlay(inv) {
+		return runSwapped(inv, run)
+	}
+	if hasSwapTag(inv) {
 		_, _ = fmt.Fprintf(stderr, "dst: the tag %s is ignored, since Go's coverage tool does not read overlays\n", linked.SwapTag) // only advice
 	}
-	if !hasSwapTag(inv) || inv.Covers() {
-		err := run(nil, nil)
-		if errors.Is(err, gocmd.ExitCode(1)) && !gocmd.Interrupted() {
-			blameTwins(inv, stderr)
-		}
-		return err
+	err := run(nil, nil)
+	if errors.Is(err, gocmd.ExitCode(1)) && !gocmd.Interrupted() {
+		blameTwins(inv, stderr)
 	}
+	return err
+}
+
+// runSwapped calls run with an overlay that swaps the imports of a command's packages.
+func runSwapped(inv *gocmd.Invocation, run func(flags, env []string) error) error {
 	b, err := newBuilder(inv)
 	if err != nil {
 		return err
 	}
 	defer b.close()
-	c, err := b.testCommand()
+	c, err := b.moduleCommand(b.test)
 	if err != nil {
 		return err
 	}
+	c.dir, c.env = inv.Dir, append(c.env, "PWD="+inv.Dir) // the patterns are relative to it
 	flags := slices.Clone(c.flags)
 	c.flags = append(c.flags, inv.Flags.Args("tags", "race", "asan", "msan")...)
 	if err := b.swapImports(c, patternsOf(inv), "-test"); err != nil {
@@ -50,19 +56,9 @@ func blameTwins(inv *gocmd.Invocation, stderr io.Writer) {
 	b := &builder{parent: inv}
 	c := &goCommand{path: inv.Go, dir: inv.Dir, env: inv.Env, flags: inv.Flags.Args("tags", "mod", "modfile", "overlay")}
 	g, _ := c.list(patternsOf(inv), "-deps", "-test") // the command has reported errors
-	if _, err := b.checkTwins(g.dirs()); err != nil {
+	if err := b.checkTwins(g.dirs()); err != nil {
 		_, _ = fmt.Fprintln(stderr, "dst:", err) // the command fails anyway
 	}
-}
-
-// testCommand returns a go command that interprets patterns as the test's does.
-func (b *builder) testCommand() (*goCommand, error) {
-	c, err := b.moduleCommand(b.test)
-	if err != nil {
-		return nil, err
-	}
-	c.dir, c.env = b.parent.Dir, append(c.env, "PWD="+b.parent.Dir)
-	return c, nil
 }
 
 // patternsOf returns the packages or files that a command names.
@@ -85,15 +81,19 @@ func tagsOf(inv *gocmd.Invocation) []string {
 
 func hasSwapTag(inv *gocmd.Invocation) bool { return slices.Contains(tagsOf(inv), linked.SwapTag) }
 
+// usesOverlay reports whether a command asks for the swap, and can have it.
+func usesOverlay(inv *gocmd.Invocation) bool { return hasSwapTag(inv) && !inv.Covers() }
+
 // swaps reports whether the imports of a source are swapped in this build.
-func (b *builder) swaps(s source) bool {
-	return s.version == "" && hasSwapTag(b.parent) && !b.parent.Covers()
-}
+func (b *builder) swaps(s source) bool { return s.version == "" && usesOverlay(b.parent) }
 
 // isEditable reports whether a directory has the user's own code, and not a copy of a dependency.
 func (b *builder) isEditable(dir string) bool {
+	if gocmd.Within(dir, b.parent.ModCache) {
+		return false
+	}
 	root := gocmd.Enclosing(dir, "go.mod")
-	return !gocmd.Within(dir, b.parent.ModCache) && !gocmd.Within(dir, filepath.Join(root, "vendor"))
+	return !gocmd.Within(dir, filepath.Join(root, "vendor"))
 }
 
 // swapImports adds to c's overlay the swapped files of some packages and of their dependencies, where
@@ -164,15 +164,18 @@ func (b *builder) locateAll(dirs []string) (found []string) {
 	return found
 }
 
-// checkTwins reports whether the build has twins in some directories. The error names those that are
+// checkTwins notes whether the build has twins in some directories. The error names those that are
 // out of date.
-func (b *builder) checkTwins(dirs []string) (found bool, err error) {
+func (b *builder) checkTwins(dirs []string) error {
 	var errs []error
+	tags := tagsOf(b.parent)
 	for _, dir := range dirs {
-		if b.isEditable(dir) {
-			hasTwins, err := swap.Check(dir, tagsOf(b.parent))
-			found, errs = found || hasTwins, append(errs, err)
+		if !b.isEditable(dir) {
+			continue
 		}
+		found, err := swap.Check(dir, tags)
+		b.hasTwins = b.hasTwins || found
+		errs = append(errs, err)
 	}
-	return found, errors.Join(errs...)
+	return errors.Join(errs...)
 }

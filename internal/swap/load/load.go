@@ -15,7 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/swap"
 )
 
-// Swap plans the swap of all packages that the patterns name, from a folder.
+// Swap plans the swap of all packages that the patterns name, from a directory.
 func Swap(dir, tag string, patterns []string) (*swap.Plan, error) {
 	if err := swap.CheckTag(tag); err != nil {
 		return nil, err
@@ -27,7 +27,7 @@ func Swap(dir, tag string, patterns []string) (*swap.Plan, error) {
 	var (
 		plan    swap.Plan
 		refused swap.Refusal
-		wanted  = map[string][]*dropin.Package{} // by the folder of the module
+		wanted  = map[string][]*dropin.Package{} // by the directory of the module
 		modules = map[string]string{}
 	)
 	for _, p := range list {
