@@ -110,7 +110,7 @@ func (b *builder) programs(calls []Call) ([]Program, error) {
 			}
 			if t.source.version == "" {
 				if err := b.checkTwins(compiled[t.source].dirs()); err != nil {
-					return nil, first.wrap(err)
+					return nil, err
 				}
 			}
 		}
