@@ -89,6 +89,9 @@ func (e *EscapeError) Error() string {
 	if e.Host != "" {
 		return "escape: host " + e.Host + " " + e.What + ", at\n" + e.Stack
 	}
+	if e.Stack == "" {
+		return "escape: " + e.What
+	}
 	return "escape: " + e.What + ", at\n" + e.Stack
 }
 
