@@ -9,7 +9,7 @@ func clockPatches() []Patch {
 			{In: "func time_runtimeNano(", Find: "\treturn nanotime()\n", Replace: "\treturn dstNano()\n"},
 			{In: "type timer struct {", Find: "\tts *timers\n", Replace: "$0\n\tdstw *dstWorld // world whose clock it follows, unless isFake; or nil\n\tdstp *dstProcess  // host that set it\n\tdstBoot dstBootTimer\n"},
 			{In: "func timeSleep(", Find: "\t\tnow = nanotime()\n",
-				Replace: "\t\tif h := gp.dst.process; h != nil {\n\t\t\tnow = h.world.now\n\t\t\tns = dstStretched(h.world, h.clock.virtual(ns))\n\t\t} else {\n\t\t\tnow = nanotime()\n\t\t\tdstBootSleep(gp, ns)\n\t\t}\n"},
+				Replace: "\t\tif h := gp.dst.process; h != nil {\n\t\t\tnow = h.world.now\n\t\t\tns = dstStretched(h.world, h.clock.virtual(ns))\n\t\t} else {\n\t\t\tnow = nanotime()\n\t\t\tt.dstBoot.sleep(ns)\n\t\t}\n"},
 			{In: "func timeSleep(", Find: "\tif t.isFake {\n", Replace: "\tif t.isFake || gp.dst.world != nil {\n"},
 			{In: "func newTimer(", Find: "\tt.modify(when, period, f, arg, 0)\n", Replace: "\tt.dstBoot.set(when)\n\tt.modify(dstWhen(when), dstPeriod(period), f, arg, 0)\n"},
 			{In: "func (t *timer) unlockAndRun(", Find: "t.period*(1+delay/t.period)", Replace: "dstStretched(t.dstw, t.period)*(1+delay/t.period)"},

@@ -4,6 +4,8 @@ package timing
 
 import (
 	"context"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -57,25 +59,54 @@ func init() {
 	})
 }
 
+// indirectPauses has the number of pauses of loops that do not wait for the timer themselves. A busy
+// machine can add some.
+var indirectPauses = map[string]int{}
+
 func init() {
-	ctx, cancel := context.WithTimeout(context.Background(), initPause)
-	defer cancel()
-	<-ctx.Done()
+	indirectPauses["context"] = countPauses(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), initPause)
+		defer cancel()
+		<-ctx.Done()
+	})
 }
 
-// driftAtInit is how far the clock moved while a timer expired that the initializer did not wait for.
+func init() {
+	indirectPauses["AfterFunc"] = countPauses(func() {
+		fired := make(chan struct{})
+		time.AfterFunc(initPause, func() { close(fired) })
+		<-fired
+	})
+}
+
+func init() {
+	result := make(chan int)
+	go func() { result <- countPauses(func() { time.Sleep(initPause) }) }()
+	indirectPauses["goroutine"] = <-result
+}
+
+// driftAtInit is how far the clock moved while an initializer ran beside another goroutine's sleep.
 var driftAtInit time.Duration
 
 func init() {
 	start := time.Now()
-	fired := make(chan struct{})
-	timer := time.NewTimer(initPause)
+	var slept atomic.Bool
 	go func() {
-		<-timer.C
-		close(fired)
+		time.Sleep(10 * initPause)
+		slept.Store(true)
 	}()
-	<-fired
+	for !slept.Load() {
+		_ = syscall.Nanosleep(&syscall.Timespec{Nsec: int64(initPause)}, nil) // the loop repeats it
+	}
 	driftAtInit = time.Since(start)
+}
+
+// endOfInit is a reading of the clock after a pause.
+var endOfInit time.Time
+
+func init() {
+	time.Sleep(10 * initPause)
+	endOfInit = time.Now()
 }
 
 func TestInitializerSeesItsPauses(t *testing.T) {
@@ -84,8 +115,16 @@ func TestInitializerSeesItsPauses(t *testing.T) {
 			t.Errorf("%s: got %d pauses, want 3", kind, got)
 		}
 	}
+	for _, kind := range []string{"context", "AfterFunc", "goroutine"} {
+		if got := indirectPauses[kind]; got < 3 {
+			t.Errorf("%s: got %d pauses, want at least 3", kind, got)
+		}
+	}
 	if driftAtInit != 0 {
-		t.Errorf("another goroutine's timer moved the clock by %v, want 0", driftAtInit)
+		t.Errorf("another goroutine's sleep moved the clock by %v, want 0", driftAtInit)
+	}
+	if since := time.Since(endOfInit); since < 0 {
+		t.Errorf("the clock went back by %v after initialization", -since)
 	}
 }
 
