@@ -38,7 +38,8 @@ type hooks struct {
 	Stranded func(*Stack)                                         // see [Stack.stranded]
 	Rally    func() hook.Rally                                    // see [Network.topRally]
 
-	Nearer time.Duration // see trial.Watch
+	Nearer  time.Duration // see trial.Watch
+	Speedup int           // likewise
 
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)

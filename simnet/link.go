@@ -322,7 +322,7 @@ func (p *path) travel(packet *Datagram, wait time.Duration, copy uint64) {
 		d = draw(l.Latency, p.onCopy(sched.ChooseLatency, packet, copy))
 	}
 	if from := p.n.own().Nearer; from > 0 && p.n.w.Elapsed() >= from {
-		d /= 2
+		d /= time.Duration(p.n.own().Speedup)
 	}
 	late := p.onCopy(sched.ChooseReorder, packet, copy).Chance(l.Reorder)
 	if late {

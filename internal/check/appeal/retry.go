@@ -21,7 +21,9 @@ func eagerRetry(h *hearing) *trial.Input {
 	if !rally.Refused() && !h.followsFaults(rally) {
 		return nil
 	}
-	if !h.fillsTime(rally) {
+	// A fault can cut work short at the time at which it would end at twice the speed.
+	const twice, muchFaster = 2, 8
+	if !h.fillsTime(rally, twice) || !h.fillsTime(rally, muchFaster) {
 		return nil
 	}
 	const loop = "a loop repeats its round trips without a pause until something else changes; if it is a retry, add a backoff"
@@ -65,10 +67,10 @@ func bodyWithoutFaults(in trial.Input, limit time.Duration) trial.Input {
 	return in
 }
 
-// fillsTime reports whether a rally ends at the same time, with more packets, if the latencies are halved.
+// fillsTime reports whether a rally ends at the same time, with more packets, if the latencies are shorter.
 // Work needs as many as before, at least in the whole run, and so does a loop that pauses.
-func (h *hearing) fillsTime(rally hook.Rally) bool {
-	in := h.watching(trial.Watch{Nearer: rally.Start})
+func (h *hearing) fillsTime(rally hook.Rally, speedup int) bool {
+	in := h.watching(trial.Watch{Nearer: rally.Start, Speedup: speedup})
 	in.Terms.Limit = 2 * h.run.elapsed
 	nearer := h.consult(*in).Rally
 	more := rally.Packets / 3

@@ -104,7 +104,8 @@ type Watch struct {
 	Pause    time.Duration // if not 0, only this much time is lost, at that step
 	Stretch  uint64        // if not 0, sleeps and timers last longer from this step on
 	Steps    uint64        // if not 0, replaces the default limit
-	Nearer   time.Duration // if not 0, latencies are halved from this time on, and only a rally that begins then counts
+	Nearer   time.Duration // if not 0, latencies are shorter from this time on, and only a rally that begins then counts
+	Speedup  int           // by which they are divided
 }
 
 // AltersTiming reports whether the watch changes how long things take.

@@ -123,7 +123,7 @@ func interruptedWork(w *dst.World) {
 }
 
 func init() {
-	child.Tests["interrupted-work"] = func(t *testing.T) { dst.Run(t, interruptedWork, dst.Seeds(10)) }
+	child.Tests["interrupted-work"] = func(t *testing.T) { dst.Run(t, interruptedWork, dst.Seeds(25)) }
 	const pause = 100 * time.Millisecond
 	patient := polling(map[byte]time.Duration{0: pause, 'n': pause, 'y': pause})
 	for name, test := range map[string]func(*dst.World){
