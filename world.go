@@ -113,7 +113,6 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
 	livelock.Limit(w.sw, c.resources, how.Watch)
-	hook.Of(w.net).Nearer = how.Watch.Nearer
 	hook.Of(w.net).Speedup = how.Watch.Speedup
 	if c.antithesis {
 		w.assertions.start()

@@ -38,8 +38,7 @@ type hooks struct {
 	Stranded func(*Stack)                                         // see [Stack.stranded]
 	Rally    func() hook.Rally                                    // see [Network.topRally]
 
-	Nearer  time.Duration // see trial.Watch
-	Speedup int           // likewise
+	Speedup hook.Speedup
 
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)

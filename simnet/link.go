@@ -321,8 +321,8 @@ func (p *path) travel(packet *Datagram, wait time.Duration, copy uint64) {
 	if l.Latency != nil {
 		d = draw(l.Latency, p.onCopy(sched.ChooseLatency, packet, copy))
 	}
-	if from := p.n.own().Nearer; from > 0 && p.n.w.Elapsed() >= from {
-		d /= time.Duration(p.n.own().Speedup)
+	if s := p.n.own().Speedup; s.From > 0 && p.n.w.Elapsed() >= s.From {
+		d /= time.Duration(s.Factor)
 	}
 	late := p.onCopy(sched.ChooseReorder, packet, copy).Chance(l.Reorder)
 	if late {

@@ -61,7 +61,7 @@ func (p *path) noteRally(d *Datagram) {
 		r.Step = n.w.Steps()
 	}
 
-	nearer := n.own().Nearer
+	nearer := n.own().Speedup.From
 	counts := r.Packets >= rallyPackets && r.End-r.Start >= rallyTime
 	if nearer > 0 {
 		counts = r.Start == nearer

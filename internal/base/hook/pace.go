@@ -22,6 +22,12 @@ type Rally struct {
 // Refused reports whether about every request is refused. One with a connection of its own takes ten packets.
 func (r Rally) Refused() bool { return 12*r.Refusals > r.Packets }
 
+// A Speedup shortens the network's latencies for an experiment. The zero Speedup changes nothing.
+type Speedup struct {
+	From   time.Duration // since the world began; only a rally that begins then counts
+	Factor int           // by which latencies are divided from then on
+}
+
 // An Excess describes a run that has exceeded a resource limit or its pace.
 type Excess struct {
 	Pace    bool     // it has exceeded that, and no limit

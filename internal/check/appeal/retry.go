@@ -69,8 +69,8 @@ func bodyWithoutFaults(in trial.Input, limit time.Duration) trial.Input {
 
 // fillsTime reports whether a rally ends at the same time, with more packets, if the latencies are shorter.
 // Work needs as many as before, at least in the whole run, and so does a loop that pauses.
-func (h *hearing) fillsTime(rally hook.Rally, speedup int) bool {
-	in := h.watching(trial.Watch{Nearer: rally.Start, Speedup: speedup})
+func (h *hearing) fillsTime(rally hook.Rally, factor int) bool {
+	in := h.watching(trial.Watch{Speedup: hook.Speedup{From: rally.Start, Factor: factor}})
 	in.Terms.Limit = 2 * h.run.elapsed
 	nearer := h.consult(*in).Rally
 	more := rally.Packets / 3

@@ -104,12 +104,11 @@ type Watch struct {
 	Pause    time.Duration // if not 0, only this much time is lost, at that step
 	Stretch  uint64        // if not 0, sleeps and timers last longer from this step on
 	Steps    uint64        // if not 0, replaces the default limit
-	Nearer   time.Duration // if not 0, latencies are shorter from this time on, and only a rally that begins then counts
-	Speedup  int           // by which they are divided
+	Speedup  hook.Speedup
 }
 
 // AltersTiming reports whether the watch changes how long things take.
-func (w Watch) AltersTiming() bool { return w.Throttle > 0 || w.Stretch > 0 || w.Nearer > 0 }
+func (w Watch) AltersTiming() bool { return w.Throttle > 0 || w.Stretch > 0 || w.Speedup.From > 0 }
 
 // An Extent says how much of a run is needed.
 type Extent uint8
