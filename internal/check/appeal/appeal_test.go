@@ -206,6 +206,10 @@ var examples = []example{{
 	run: rallied(1000, time.Second), control: always(rallied(2000, time.Second)),
 	notice: notice.BusyTest,
 }, {
+	appeal: "eager retry", name: "refusals that a stall would end at a higher speed",
+	run: rallied(1000, time.Second), control: ralliedAtTwiceTheSpeed,
+	notice: notice.BusyTest,
+}, {
 	appeal: "eager retry", name: "as many packets in less time",
 	run: rallied(1000, time.Second), control: always(rallied(1000, time.Second/2)),
 }, {
@@ -229,6 +233,14 @@ func exited(exits life.Exits, failures ...event.Failure) evidence {
 func rallied(packets uint64, length time.Duration) evidence {
 	rally := hook.Rally{Start: time.Second, End: time.Second + length, Packets: packets, Refusals: packets / 2}
 	return evidence{Facts: trial.Facts{Rally: rally}}
+}
+
+// ralliedAtTwiceTheSpeed returns a rally that fills its second only if the latencies are halved.
+func ralliedAtTwiceTheSpeed(in trial.Input) evidence {
+	if in.Watch.Speedup.Factor == 2 {
+		return rallied(2000, time.Second)
+	}
+	return rallied(2000, time.Second/2)
 }
 
 func under(terms trial.Terms) *trial.Input { return &trial.Input{Terms: terms} }

@@ -21,9 +21,12 @@ func eagerRetry(h *hearing) *trial.Input {
 	if !rally.Refused() && !h.followsFaults(rally) {
 		return nil
 	}
-	// A fault can cut work short at the time at which it would end at twice the speed.
-	const twice, muchFaster = 2, 8
-	if !h.fillsTime(rally, twice) || !h.fillsTime(rally, muchFaster) {
+	if !h.fillsTime(rally, 2) {
+		return nil
+	}
+	// Requests that are not refused may be work, which a fault has cut short at the time at which it
+	// would end at twice the speed. A far higher speed would miss retries, as stalls then break them up.
+	if !rally.Refused() && !h.fillsTime(rally, 3) {
 		return nil
 	}
 	const loop = "a loop repeats its round trips without a pause until something else changes; if it is a retry, add a backoff"
