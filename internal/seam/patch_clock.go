@@ -30,6 +30,9 @@ func clockPatches() []Patch {
 			{In: "func (t *timer) unlockAndRun(", Find: "\tf(arg, seq, delay)\n",
 				Replace: "\tif dstw != nil {\n\t\tdstFire(dstw, dstp, f, arg, seq, delay)\n\t} else {\n\t\tf(arg, seq, delay)\n\t}\n"},
 		}},
+		{File: "runtime/netpoll.go", Edits: []Edit{
+			{In: "func poll_runtime_pollSetDeadline(", Find: "\t\td += nanotime()\n", Replace: "\t\tdstBootDeadline(pd, d, mode)\n$0"},
+		}},
 		// A bubble of testing/synctest keeps its own time in a world, too. The goroutine that
 		// wakes when the bubble is idle waits for the token like any other.
 		{File: "runtime/proc.go", Edits: []Edit{

@@ -4,6 +4,8 @@ package timing
 
 import (
 	"context"
+	"errors"
+	"os"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -85,6 +87,18 @@ func init() {
 	indirectPauses["goroutine"] = <-result
 }
 
+func init() {
+	r, w, err := os.Pipe()
+	if err != nil {
+		panic(err)
+	}
+	indirectPauses["deadline"] = countPauses(func() {
+		_ = r.SetReadDeadline(time.Now().Add(initPause)) // a pipe has deadlines
+		_, _ = r.Read(make([]byte, 1))                   // it times out
+	})
+	_ = errors.Join(r.Close(), w.Close()) // nothing was written
+}
+
 // driftAtInit is how far the clock moved while an initializer ran beside another goroutine's sleep.
 var driftAtInit time.Duration
 
@@ -115,7 +129,7 @@ func TestInitializerSeesItsPauses(t *testing.T) {
 			t.Errorf("%s: got %d pauses, want 3", kind, got)
 		}
 	}
-	for _, kind := range []string{"context", "AfterFunc", "goroutine"} {
+	for _, kind := range []string{"context", "AfterFunc", "goroutine", "deadline"} {
 		if got := indirectPauses[kind]; got < 3 {
 			t.Errorf("%s: got %d pauses, want at least 3", kind, got)
 		}
