@@ -9,11 +9,11 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/analysistest"
 
+	"github.com/dstkit/dst/internal/vet/order"
+	"github.com/dstkit/dst/internal/vet/report"
 	"github.com/dstkit/dst/passes"
 	"github.com/dstkit/dst/passes/escape"
 	"github.com/dstkit/dst/passes/ignore"
-	"github.com/dstkit/dst/passes/internal/order"
-	"github.com/dstkit/dst/passes/internal/report"
 	"github.com/dstkit/dst/passes/mapiter"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/report"
+	"github.com/dstkit/dst/internal/vet/report"
 )
 
 // conversion judges uintptr(unsafe.Pointer(p)): an address as a number.

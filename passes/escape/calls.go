@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/effect"
-	"github.com/dstkit/dst/passes/internal/report"
+	"github.com/dstkit/dst/internal/vet/effect"
+	"github.com/dstkit/dst/internal/vet/report"
 )
 
 func (c *checker) call(call *ast.CallExpr, stack []ast.Node) {

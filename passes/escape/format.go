@@ -6,7 +6,7 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/dstkit/dst/passes/internal/report"
+	"github.com/dstkit/dst/internal/vet/report"
 )
 
 // format judges calls that print: %p, and values that print as an address.

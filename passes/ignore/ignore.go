@@ -8,10 +8,10 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/dstkit/dst/internal/vet/report"
 	"github.com/dstkit/dst/passes/escape"
 	"github.com/dstkit/dst/passes/globalrand"
 	"github.com/dstkit/dst/passes/internal/doc"
-	"github.com/dstkit/dst/passes/internal/report"
 	"github.com/dstkit/dst/passes/mapiter"
 	"github.com/dstkit/dst/passes/straygo"
 	"github.com/dstkit/dst/passes/wallclock"

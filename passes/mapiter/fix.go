@@ -14,7 +14,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/ast/astutil"
 
-	"github.com/dstkit/dst/passes/internal/order"
+	"github.com/dstkit/dst/internal/vet/order"
 )
 
 // sortedFix iterates in the order of the keys, where that is a plain change: a range

@@ -6,10 +6,10 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/dstkit/dst/internal/vet/effect"
+	"github.com/dstkit/dst/internal/vet/order"
+	"github.com/dstkit/dst/internal/vet/report"
 	"github.com/dstkit/dst/passes/internal/doc"
-	"github.com/dstkit/dst/passes/internal/effect"
-	"github.com/dstkit/dst/passes/internal/order"
-	"github.com/dstkit/dst/passes/internal/report"
 )
 
 //go:embed doc.go

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/dstkit/dst/internal/vet/order"
+	"github.com/dstkit/dst/internal/vet/report"
 	"github.com/dstkit/dst/passes/internal/doc"
-	"github.com/dstkit/dst/passes/internal/order"
-	"github.com/dstkit/dst/passes/internal/report"
 )
 
 //go:embed doc.go

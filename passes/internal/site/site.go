@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/dstkit/dst/passes/internal/effect"
-	"github.com/dstkit/dst/passes/internal/report"
+	"github.com/dstkit/dst/internal/vet/effect"
+	"github.com/dstkit/dst/internal/vet/report"
 )
 
 // A Check is how one pass tells of one kind of effect.

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/report"
+	"github.com/dstkit/dst/internal/vet/report"
 )
 
 // collect makes the package's Funcs with their edges.

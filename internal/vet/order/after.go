@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/effect"
+	"github.com/dstkit/dst/internal/vet/effect"
 )
 
 // unsorted judges what becomes of a slice that the loop has filled: it is fine if it is

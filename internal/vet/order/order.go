@@ -12,7 +12,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/effect"
+	"github.com/dstkit/dst/internal/vet/effect"
 )
 
 // A Loop goes over the entries of a map, and its order can be seen.

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/effect"
+	"github.com/dstkit/dst/internal/vet/effect"
 )
 
 // A loopBody judges one loop. It walks the body as it runs, once, and asks of

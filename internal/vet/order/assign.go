@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
-	"github.com/dstkit/dst/passes/internal/effect"
+	"github.com/dstkit/dst/internal/vet/effect"
 )
 
 // count notes n++ and n += e on an outer integer: harmless, unless the loop reads n.
