@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/netip"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -208,7 +209,9 @@ func (p *Process) groups(v4 bool) []groupCount {
 	for m, n := range counts {
 		all = append(all, groupCount{m, n})
 	}
-	sort.Slice(all, func(i, j int) bool { return all[i].group.Less(all[j].group) })
+	slices.SortFunc(all, func(a, b groupCount) int {
+		return cmp.Or(a.group.Compare(b.group), cmp.Compare(a.ifindex, b.ifindex))
+	})
 	return all
 }
 
