@@ -37,6 +37,9 @@ func run(pass *analysis.Pass) (any, error) {
 	} {
 		c.Report(pass, rep, fx.Info)
 	}
+	for _, pos := range fx.Unsure {
+		rep.Ignored(pos) // a directive there may be for dstvet -ci
+	}
 	for _, l := range fx.Loops {
 		if !l.PointerKeys {
 			continue // mapiter's

@@ -25,7 +25,11 @@ var Analyzer = &analysis.Analyzer{
 
 func run(pass *analysis.Pass) (any, error) {
 	rep := report.New(pass)
-	for _, l := range pass.ResultOf[order.Analyzer].(*order.Result).Loops {
+	result := pass.ResultOf[order.Analyzer].(*order.Result)
+	for _, pos := range result.Unsure {
+		rep.Ignored(pos) // a directive there may be for dstvet -ci
+	}
+	for _, l := range result.Loops {
 		if l.PointerKeys {
 			continue // escape's
 		}

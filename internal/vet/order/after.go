@@ -16,7 +16,7 @@ import (
 // cannot be seen either.
 func (b *loopBody) unsorted(x ast.Expr) (what string, bad bool) {
 	name := types.ExprString(x)
-	info := b.pass.TypesInfo
+	info := b.info
 	root := effect.Root(info, x)
 	sorted, used := false, ""
 	var stack []ast.Node
@@ -82,7 +82,7 @@ func (b *loopBody) usedIn(n ast.Node, v types.Object) bool {
 		if n == b.node {
 			return false
 		}
-		if id, ok := n.(*ast.Ident); ok && b.pass.TypesInfo.Uses[id] == v {
+		if id, ok := n.(*ast.Ident); ok && b.info.Uses[id] == v {
 			used = true
 		}
 		return !used
@@ -92,7 +92,7 @@ func (b *loopBody) usedIn(n ast.Node, v types.Object) bool {
 
 // sorts reports whether a call sorts the named slice, or one made from it.
 func (b *loopBody) sorts(call *ast.CallExpr, name string) bool {
-	info := b.pass.TypesInfo
+	info := b.info
 	fn, _ := typeutil.Callee(info, call).(*types.Func)
 	var args []ast.Expr
 	if sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
@@ -144,7 +144,7 @@ func (b *loopBody) rangeOver(obj types.Object) string {
 	ast.Inspect(b.fn.Node, func(n ast.Node) bool {
 		if r, ok := n.(*ast.RangeStmt); ok && name == "" {
 			for _, v := range []ast.Expr{r.Key, r.Value} {
-				if id, ok := v.(*ast.Ident); ok && obj != nil && b.pass.TypesInfo.Defs[id] == obj {
+				if id, ok := v.(*ast.Ident); ok && obj != nil && b.info.Defs[id] == obj {
 					name = types.ExprString(r.X)
 				}
 			}
@@ -156,7 +156,7 @@ func (b *loopBody) rangeOver(obj types.Object) string {
 
 // harmless reports whether a use of the slice cannot see its order. stack ends at the use.
 func (b *loopBody) harmless(id *ast.Ident, name string, stack []ast.Node) bool {
-	info := b.pass.TypesInfo
+	info := b.info
 	i := len(stack) - 2
 	var node ast.Node = id
 	for i >= 0 && types.ExprString(asExpr(node)) != name { // s.keys for keys

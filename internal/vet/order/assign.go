@@ -15,19 +15,22 @@ import (
 
 // count notes n++ and n += e on an outer integer: harmless, unless the loop reads n.
 func (b *loopBody) count(x ast.Expr) {
-	if id, ok := ast.Unparen(x).(*ast.Ident); ok {
-		if obj := b.pass.TypesInfo.Uses[id]; obj != nil && !b.inside(obj) {
-			if !slices.Contains(b.counters, obj) {
-				b.counters = append(b.counters, obj)
-			}
-		}
+	var obj types.Object
+	switch x := ast.Unparen(x).(type) {
+	case *ast.Ident:
+		obj = b.info.Uses[x]
+	case *ast.SelectorExpr:
+		obj = b.info.Uses[x.Sel]
+	}
+	if obj != nil && b.outer(x) && !slices.Contains(b.counters, obj) {
+		b.counters = append(b.counters, obj)
 	}
 }
 
 // numbering reports counters whose value goes somewhere: the entries are numbered
 // in the order in which they come. So does the length of what the loop fills.
 func (b *loopBody) numbering() {
-	info := b.pass.TypesInfo
+	info := b.info
 	done := len(b.seen)
 	ast.Inspect(b.body, func(n ast.Node) bool {
 		as, ok := n.(*ast.AssignStmt)
@@ -46,12 +49,12 @@ func (b *loopBody) numbering() {
 					continue // filling a slice, judged as an append
 				}
 				if effect.Root(info, l) != obj && b.mentions(as.Rhs[i], obj) {
-					b.see(as.Pos(), "it numbers the entries with "+obj.Name(), "")
+					b.carry(Fold, l, "it numbers the entries with "+obj.Name())
 					return false
 				}
 			}
 			if call, ok := ast.Unparen(as.Rhs[i]).(*ast.CallExpr); ok && isLenCall(info, call) && b.grows(call.Args[0], l) {
-				b.see(as.Pos(), "it numbers the entries with "+types.ExprString(call), "")
+				b.carry(Fold, l, "it numbers the entries with "+types.ExprString(call))
 				return false
 			}
 		}
@@ -95,7 +98,7 @@ func (b *loopBody) define(s *ast.AssignStmt) {
 		}
 		switch ast.Unparen(s.Rhs[i]).(type) {
 		case *ast.SelectorExpr, *ast.UnaryExpr, *ast.Ident:
-			if obj := b.pass.TypesInfo.Defs[id]; obj != nil && b.outer(s.Rhs[i]) && isRef(obj.Type()) {
+			if obj := b.info.Defs[id]; obj != nil && b.outer(s.Rhs[i]) && isRef(obj.Type()) {
 				b.aliases[obj] = true
 			}
 		}
@@ -111,7 +114,7 @@ func isRef(t types.Type) bool {
 }
 
 func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
-	info := b.pass.TypesInfo
+	info := b.info
 	if id, ok := l.(*ast.Ident); ok && id.Name == "_" {
 		return
 	}
@@ -125,15 +128,15 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 		switch {
 		case keyed:
 		case s.Tok == token.QUO_ASSIGN || s.Tok == token.REM_ASSIGN || s.Tok == token.SHL_ASSIGN || s.Tok == token.SHR_ASSIGN:
-			b.seeIf(b.dep(r), l.Pos(), "it divides or shifts "+name)
+			b.carryIf(b.dep(r), Fold, l, "it divides or shifts "+name)
 		case isString(info.TypeOf(l)):
-			b.seeIf(b.dep(r), l.Pos(), "it concatenates strings in "+name)
+			b.carryIf(b.dep(r), Fold, l, "it concatenates strings in "+name)
 		case !effect.IsIntegral(info.TypeOf(l)):
-			b.seeIf(b.dep(r) && isFloat(info.TypeOf(l)), l.Pos(), "it adds up floats in "+name+", whose rounding depends on the order")
+			b.carryIf(b.dep(r) && isFloat(info.TypeOf(l)), Fold, l, "it adds up floats in "+name+", whose rounding depends on the order")
 		default:
 			b.count(l)
 			if b.dep(r) {
-				b.partial = append(b.partial, write{l.Pos(), p.block})
+				b.partial = append(b.partial, write{l, p.block})
 			}
 		}
 		return
@@ -145,11 +148,11 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 				dep = dep || b.dep(a)
 			}
 			if dep && !keyed {
-				b.seeIf(b.limited(name, p), l.Pos(), "it takes whichever entries come first into "+name)
+				b.carryIf(b.limited(name, p), Winner, l, "it takes whichever entries come first into "+name)
 				b.appends = append(b.appends, target{l, l.Pos()})
 			}
 			if dep {
-				b.partial = append(b.partial, write{l.Pos(), p.block})
+				b.partial = append(b.partial, write{l, p.block})
 			}
 			return
 		}
@@ -158,8 +161,12 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 		if types.ExprString(ix.X) == types.ExprString(b.m) {
 			b.mutates = true
 		}
+		if b.mentions(ix.Index, b.position) {
+			b.appends = append(b.appends, target{expr: ix.X, pos: l.Pos()})
+			return
+		}
 		if b.dep(ix.Index) {
-			b.partial = append(b.partial, write{l.Pos(), p.block})
+			b.partial = append(b.partial, write{l, p.block})
 			return // a slot of its own, or one that somebody chose to be unique
 		}
 		if obj := effect.Root(info, ix.Index); obj != nil && b.isCounter(obj) {
@@ -175,31 +182,33 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 	}
 	if b.perEntry(l) || !b.dep(r) {
 		if b.dep(r) {
-			b.partial = append(b.partial, write{l.Pos(), p.block})
+			b.partial = append(b.partial, write{l, p.block})
 		}
 		return
 	}
 	if b.commutes(l, r) || b.extreme(l, r, p) {
-		b.partial = append(b.partial, write{l.Pos(), p.block})
+		b.partial = append(b.partial, write{l, p.block})
+		return
+	}
+	if containsString(r, name) {
+		b.carry(Fold, l, "it folds the entries into "+name)
 		return
 	}
 	what := "the last entry decides " + name
-	if containsString(r, name) {
-		what = "it folds the entries into " + name
-	} else if b.guardedByFirst(l, p) || b.exitsIn(p.block) {
+	if b.guardedByFirst(l, p) || b.exitsIn(p.block) {
 		what = "the first entry that comes decides " + name
 	}
-	b.see(l.Pos(), what, "")
+	b.seen = append(b.seen, Seen{Pos: l.Pos(), What: what, Kind: Winner, Expr: l, Lookup: b.looksUp(p.conds)})
 }
 
 // limited reports whether a condition sets a limit to the length of what the loop fills: if len(keys) < n
 func (b *loopBody) limited(name string, p place) bool {
 	isLen := func(x ast.Expr) bool {
 		call, ok := ast.Unparen(x).(*ast.CallExpr)
-		return ok && isLenCall(b.pass.TypesInfo, call) && types.ExprString(call.Args[0]) == name
+		return ok && isLenCall(b.info, call) && types.ExprString(call.Args[0]) == name
 	}
 	isLimit := func(x ast.Expr) bool {
-		v := b.pass.TypesInfo.Types[x].Value
+		v := b.info.Types[x].Value
 		return v == nil && !b.dep(x) || v != nil && constant.Sign(v) > 0
 	}
 	found := false
@@ -214,12 +223,6 @@ func (b *loopBody) limited(name string, p place) bool {
 	return found
 }
 
-func (b *loopBody) seeIf(cond bool, pos token.Pos, what string) {
-	if cond {
-		b.see(pos, what, "")
-	}
-}
-
 // isCounter reports whether the body counts with obj, also further down.
 func (b *loopBody) isCounter(obj types.Object) bool {
 	if b.inside(obj) {
@@ -229,9 +232,9 @@ func (b *loopBody) isCounter(obj types.Object) bool {
 	ast.Inspect(b.body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.IncDecStmt:
-			found = found || effect.Root(b.pass.TypesInfo, n.X) == obj
+			found = found || effect.Root(b.info, n.X) == obj
 		case *ast.AssignStmt:
-			found = found || n.Tok == token.ADD_ASSIGN && effect.Root(b.pass.TypesInfo, n.Lhs[0]) == obj
+			found = found || n.Tok == token.ADD_ASSIGN && effect.Root(b.info, n.Lhs[0]) == obj
 		}
 		return !found
 	})
@@ -252,7 +255,7 @@ func (b *loopBody) keyed(l ast.Expr) bool {
 // commutes reports whether l = r folds in a way that does not depend on the order:
 // n = n + v, ok = ok && f(v), t = max(t, v).
 func (b *loopBody) commutes(l, r ast.Expr) bool {
-	info := b.pass.TypesInfo
+	info := b.info
 	name := types.ExprString(l)
 	switch e := ast.Unparen(r).(type) {
 	case *ast.BinaryExpr:
@@ -310,7 +313,7 @@ func (b *loopBody) extreme(l, r ast.Expr, p place) bool {
 					}
 				}
 			case *ast.CallExpr: // v.After(latest), bytes.Compare(v, best) < 0
-				if isComparison(b.pass.TypesInfo, n) {
+				if isComparison(b.info, n) {
 					var args []string
 					if sel, ok := n.Fun.(*ast.SelectorExpr); ok {
 						args = append(args, types.ExprString(sel.X))
@@ -336,7 +339,7 @@ func (b *loopBody) extreme(l, r ast.Expr, p place) bool {
 
 func (b *loopBody) isKeyIdent(x ast.Expr) bool {
 	id, ok := ast.Unparen(x).(*ast.Ident)
-	return ok && b.pass.TypesInfo.Uses[id] == b.key
+	return ok && b.info.Uses[id] == b.key
 }
 
 func isComparison(info *types.Info, call *ast.CallExpr) bool {
@@ -405,7 +408,7 @@ func (b *loopBody) readBefore(loop ast.Node, v types.Object) bool {
 // right side of an assignment comes before its left one. Other branches than the one in
 // which the position is do not come after it.
 func (b *loopBody) firstMention(n ast.Node, from token.Pos, v types.Object) (at token.Pos, write bool) {
-	info := b.pass.TypesInfo
+	info := b.info
 	other := map[ast.Node]bool{}
 	ast.Inspect(n, func(n ast.Node) bool {
 		if n == nil || at.IsValid() || n.End() <= from || other[n] {
@@ -478,7 +481,7 @@ func (b *loopBody) isResult(v *types.Var) bool {
 		}
 		for _, f := range ft.Results.List {
 			for _, id := range f.Names {
-				if b.pass.TypesInfo.Defs[id] == v {
+				if b.info.Defs[id] == v {
 					return true
 				}
 			}

@@ -24,12 +24,18 @@ type loopBody struct {
 	stack  []ast.Node   // what encloses it
 	lits   map[types.Object]*ast.FuncLit
 
+	// Only Traces sets these; see [Body].
+	form     Form
+	position types.Object
+	roles    map[types.Object]Role
+
 	taken    map[types.Object]bool // outer variables that serve one iteration at a time
 	seen     []Seen
 	mutates  bool
 	appends  []target // outer slices that the loop fills
 	partial  []write  // changes that are incomplete when the loop stops early
 	exits    []exit
+	branches []*ast.IfStmt
 	counters []types.Object        // outer integers that the loop counts with
 	aliases  map[types.Object]bool // loop variables that stand for outer memory
 	inlined  map[*ast.FuncLit]bool
@@ -42,13 +48,14 @@ type target struct {
 }
 
 type write struct {
-	pos   token.Pos
+	expr  ast.Expr
 	block ast.Node
 }
 
 type exit struct {
 	pos   token.Pos
 	block ast.Node
+	kind  Kind // Partial or Interrupted
 }
 
 // A place is where in the loop a statement stands.
@@ -63,14 +70,16 @@ func (b *loopBody) run() {
 	b.aliases = make(map[types.Object]bool)
 	b.inlined = make(map[*ast.FuncLit]bool)
 	b.taken = make(map[types.Object]bool)
-	b.block(b.body.List, place{block: b.body})
+	b.block(b.body.List, place{block: b.body, lit: b.form != LoopBody})
 	b.numbering()
 	b.leftover()
 	if len(b.exits) > 0 {
 		b.early()
 	}
 	for _, t := range b.appends {
-		if what, ok := b.unsorted(t.expr); ok {
+		if b.tracing() {
+			b.carry(List, t.expr, "it appends to "+types.ExprString(t.expr))
+		} else if what, ok := b.unsorted(t.expr); ok {
 			b.see(t.pos, what, "")
 		}
 	}
@@ -86,26 +95,29 @@ func (b *loopBody) leftover() {
 		if x == nil {
 			continue
 		}
-		v, ok := effect.Root(b.pass.TypesInfo, x).(*types.Var)
+		v, ok := effect.Root(b.info, x).(*types.Var)
 		if !ok {
 			continue
 		}
 		first, write := b.firstMention(b.fn.Node, b.after, v)
 		if v.Pkg() != nil && v.Parent() == v.Pkg().Scope() || b.isResult(v) || first.IsValid() && !write {
-			b.see(x.Pos(), "it leaves "+types.ExprString(x)+" to whichever entry comes last", "")
+			b.carry(Winner, x, "it leaves "+types.ExprString(x)+" to whichever entry comes last")
 			return
 		}
 	}
 }
 
 func (b *loopBody) see(pos token.Pos, what, chain string) {
-	b.seen = append(b.seen, Seen{pos, what, chain})
+	b.seen = append(b.seen, Seen{Pos: pos, What: what, Chain: chain})
 }
 
 // inside reports whether obj is made anew by each iteration.
 func (b *loopBody) inside(obj types.Object) bool {
 	if obj == nil {
 		return false
+	}
+	if role, ok := b.roles[obj]; ok {
+		return role != Shared
 	}
 	if b.taken[obj] {
 		return true
@@ -120,9 +132,12 @@ func (b *loopBody) inside(obj types.Object) bool {
 
 // dep reports whether an expression or statement depends on the iteration.
 func (b *loopBody) dep(n ast.Node) bool {
-	found := false
+	found := b.form == Goroutine
 	ast.Inspect(n, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && b.inside(b.pass.TypesInfo.Uses[id]) {
+		if id, ok := n.(*ast.Ident); ok && b.inside(b.info.Uses[id]) {
+			found = true
+		}
+		if receive, ok := n.(*ast.UnaryExpr); ok && receive.Op == token.ARROW && b.tracing() {
 			found = true
 		}
 		return !found
@@ -134,7 +149,7 @@ func (b *loopBody) dep(n ast.Node) bool {
 func (b *loopBody) mentions(n ast.Node, obj types.Object) bool {
 	found := false
 	ast.Inspect(n, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && obj != nil && b.pass.TypesInfo.Uses[id] == obj {
+		if id, ok := n.(*ast.Ident); ok && obj != nil && b.info.Uses[id] == obj {
 			found = true
 		}
 		return !found
@@ -148,7 +163,7 @@ func (b *loopBody) outer(x ast.Expr) bool {
 	if b.perEntry(x) {
 		return false
 	}
-	obj := effect.Root(b.pass.TypesInfo, x)
+	obj := effect.Root(b.info, x)
 	if obj == nil {
 		return false // begins with a call: unknown
 	}
@@ -202,7 +217,7 @@ func (b *loopBody) block(list []ast.Stmt, p place) {
 func (b *loopBody) picksEntry(cond ast.Expr, op, by token.Token) bool {
 	isKey := func(x ast.Expr) bool {
 		id, ok := ast.Unparen(x).(*ast.Ident)
-		return ok && b.key != nil && b.pass.TypesInfo.Uses[id] == b.key
+		return ok && b.key != nil && b.info.Uses[id] == b.key
 	}
 	fixed := func(x ast.Expr) bool { return !b.dep(x) }
 	return junction(cond, by, op, isKey, fixed)
@@ -219,6 +234,7 @@ func (b *loopBody) stmt(s ast.Stmt, p place) {
 	case *ast.IfStmt:
 		b.stmt(s.Init, p)
 		b.expr(s.Cond, p)
+		b.branches = append(b.branches, s)
 		then := p
 		then.conds = append(p.conds[:len(p.conds):len(p.conds)], s.Cond)
 		then.block = s.Body
@@ -247,7 +263,7 @@ func (b *loopBody) stmt(s ast.Stmt, p place) {
 		b.stmt(s.Init, p)
 		if s.Tag != nil {
 			b.expr(s.Tag, p)
-			if b.key != nil && b.mentions(s.Tag, b.key) && constantCases(b.pass.TypesInfo, s.Body) {
+			if b.key != nil && b.mentions(s.Tag, b.key) && constantCases(b.info, s.Body) {
 				b.defaultClause(s.Body, p)
 				return // each other case is a certain entry, also of strings.ToLower(key)
 			}
@@ -268,9 +284,9 @@ func (b *loopBody) stmt(s ast.Stmt, p place) {
 		}
 	case *ast.SendStmt:
 		b.expr(s.Value, p)
-		if b.dep(s) && !b.inside(effect.Root(b.pass.TypesInfo, s.Chan)) || b.perEntry(s.Chan) {
+		if b.dep(s) && !b.inside(effect.Root(b.info, s.Chan)) || b.perEntry(s.Chan) {
 			b.see(s.Arrow, "it sends on "+types.ExprString(s.Chan), "")
-		} else if obj := effect.Root(b.pass.TypesInfo, s.Chan); b.inside(obj) {
+		} else if obj := effect.Root(b.info, s.Chan); b.inside(obj) {
 			if _, ok := ast.Unparen(s.Chan).(*ast.SelectorExpr); ok || b.isEntryVar(obj) {
 				b.see(s.Arrow, "it sends on "+types.ExprString(s.Chan), "")
 			}
@@ -314,7 +330,7 @@ func (b *loopBody) isEntryVar(obj types.Object) bool {
 		return ok
 	}
 	id, ok := rng.Value.(*ast.Ident)
-	return ok && b.pass.TypesInfo.Defs[id] == obj
+	return ok && b.info.Defs[id] == obj
 }
 
 func constantCases(info *types.Info, body *ast.BlockStmt) bool {
@@ -370,12 +386,12 @@ func (b *loopBody) branch(s *ast.BranchStmt, p place) {
 	default:
 		return
 	}
-	b.exits = append(b.exits, exit{s.Pos(), p.block})
+	b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, kind: Partial})
 }
 
 // labelInside reports whether a label's statement lies within the loop.
 func (b *loopBody) labelInside(l *ast.Ident) bool {
-	obj := b.pass.TypesInfo.Uses[l]
+	obj := b.info.Uses[l]
 	return obj != nil && b.body.Pos() <= obj.Pos() && obj.Pos() < b.body.End()
 }
 
@@ -397,11 +413,11 @@ func (b *loopBody) ret(s *ast.ReturnStmt, p place) {
 	if b.isFunc {
 		if len(s.Results) == 1 {
 			b.expr(s.Results[0], p)
-			if tv := b.pass.TypesInfo.Types[s.Results[0]]; tv.Value != nil && tv.Value.String() == "true" {
+			if tv := b.info.Types[s.Results[0]]; tv.Value != nil && tv.Value.String() == "true" {
 				return
 			}
 		}
-		b.exits = append(b.exits, exit{s.Pos(), p.block})
+		b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, kind: Partial})
 		return
 	}
 	for _, x := range s.Results {
@@ -409,12 +425,15 @@ func (b *loopBody) ret(s *ast.ReturnStmt, p place) {
 	}
 	for _, x := range s.Results {
 		if b.dep(x) {
-			b.see(s.Pos(), "it returns "+short(x)+" of the first entry that comes to it", "")
-			return
+			what := "it returns " + short(x) + " of the first entry that comes to it"
+			b.seen = append(b.seen, Seen{Pos: s.Pos(), What: what, Kind: Returned, Expr: x, Lookup: b.looksUp(p.conds)})
 		}
 	}
+	if b.dep(s) && (!b.tracing() || b.afterFailure(p.conds)) {
+		return
+	}
 	// Named results are found where they are assigned.
-	b.exits = append(b.exits, exit{s.Pos(), p.block})
+	b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, kind: Interrupted})
 }
 
 func short(x ast.Expr) string {
@@ -430,8 +449,8 @@ func (b *loopBody) early() {
 	for _, w := range b.partial {
 		for _, e := range b.exits {
 			if w.block != e.block {
-				b.see(e.pos, "it stops early, with the changes of whichever entries came before", "")
-				return
+				const what = "it stops early, with the changes of whichever entries came before"
+				b.seen = append(b.seen, Seen{Pos: e.pos, What: what, Kind: e.kind, Expr: w.expr})
 			}
 		}
 	}
@@ -441,16 +460,16 @@ func (b *loopBody) early() {
 // the entries in their order. Or f is the entry, and who registered it is told of something.
 func (b *loopBody) callback(call *ast.CallExpr, p place) {
 	id, ok := ast.Unparen(call.Fun).(*ast.Ident)
-	if !ok || p.lit {
+	if !ok || p.lit || b.tracing() {
 		return
 	}
-	obj, ok := b.pass.TypesInfo.Uses[id].(*types.Var)
+	obj, ok := b.info.Uses[id].(*types.Var)
 	switch {
 	case !ok:
 	case b.isEntryVar(obj) && len(call.Args) > 0 && !effect.IsTeardown(id.Name):
 		b.see(call.Pos(), "it calls "+id.Name+", which is each entry in turn", "")
 	case b.isEntryVar(obj): // a teardown, such as cancel()
-	case b.argsDep(call) && isParam(b.stack, b.pass.TypesInfo, obj):
+	case b.argsDep(call) && isParam(b.stack, b.info, obj):
 		b.see(call.Pos(), "it hands the entries to "+id.Name, "")
 	}
 }
@@ -476,7 +495,7 @@ func (b *loopBody) expr(x ast.Node, p place) {
 		case *ast.UnaryExpr:
 			// if !yield(k, v) { return }
 			if call, ok := ast.Unparen(n.X).(*ast.CallExpr); ok && n.Op == token.NOT {
-				if id, ok := call.Fun.(*ast.Ident); ok && isYield(b.pass.TypesInfo, id) {
+				if id, ok := call.Fun.(*ast.Ident); ok && isYield(b.info, id) {
 					b.callback(call, p)
 				}
 			}
@@ -500,7 +519,7 @@ func (b *loopBody) literal(lit *ast.FuncLit, p place) {
 
 // call judges one call.
 func (b *loopBody) call(call *ast.CallExpr, p place) {
-	info := b.pass.TypesInfo
+	info := b.info
 	switch callee := typeutil.Callee(info, call).(type) {
 	case *types.Builtin:
 		switch callee.Name() {
@@ -509,7 +528,7 @@ func (b *loopBody) call(call *ast.CallExpr, p place) {
 				b.mutates = true
 			}
 			if b.outer(call.Args[0]) {
-				b.partial = append(b.partial, write{call.Pos(), p.block})
+				b.partial = append(b.partial, write{call.Args[0], p.block})
 			}
 		case "print", "println":
 			if b.argsDep(call) {
@@ -520,9 +539,15 @@ func (b *loopBody) call(call *ast.CallExpr, p place) {
 		if lit := b.lits[callee]; lit != nil && b.argsDep(call) && !b.inlined[lit] {
 			b.called = append(b.called, lit)
 			b.literal(lit, p)
+		} else if lit == nil && b.tracing() {
+			b.repeats(call)
 		}
 	case *types.Func:
-		b.static(call, callee, p)
+		if b.tracing() {
+			b.repeats(call)
+		} else {
+			b.static(call, callee, p)
+		}
 	}
 }
 
@@ -531,16 +556,10 @@ func (b *loopBody) static(call *ast.CallExpr, fn *types.Func, p place) {
 		return
 	}
 	if isMethodOf(fn, "sync", "Map", "Delete") || isMethodOf(fn, "sync", "Map", "Store") {
-		b.partial = append(b.partial, write{call.Pos(), p.block})
+		b.partial = append(b.partial, write{call.Fun, p.block})
 		return
 	}
-	var args []ast.Expr
-	if sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
-		if s := b.pass.TypesInfo.Selections[sel]; s != nil && s.Kind() == types.MethodVal {
-			args = append(args, sel.X)
-		}
-	}
-	args = append(args, call.Args...)
+	args := Operands(b.info, call)
 	if e, ok := effect.OrderEffect(fn); ok {
 		switch {
 		case e.What() == "draws randomness" && (e.Global() || b.outer(args[e.Arg()])):

@@ -31,12 +31,21 @@ type Seen struct {
 	Pos   token.Pos
 	What  string
 	Chain string // of the function called, if one is to blame
+
+	Kind   Kind
+	Expr   ast.Expr // nil for an Effect
+	Roles  []Role   // of a Call's operands
+	Lookup bool     // a Winner or a Returned entry was searched for by equality
 }
 
 // A Result is what the passes build upon.
 type Result struct {
 	*effect.Info
 	Loops []*Loop // in the order of the source
+
+	// Unsure holds the other uses of a map's order that involve a call. Only the analysis of the whole
+	// module can tell whether those can be seen.
+	Unsure []token.Pos
 }
 
 // Analyzer's result is a *[Result].
@@ -54,10 +63,12 @@ func run(pass *analysis.Pass) (any, error) {
 		if f.Holds() {
 			continue
 		}
-		v := &finder{pass: pass, fx: res.Info, fn: f}
+		v := &finder{info: pass.TypesInfo, fx: res.Info, fn: f}
 		ast.PreorderStack(f.Node, nil, func(n ast.Node, stack []ast.Node) bool {
 			if l := v.loop(n, stack); l != nil {
 				res.Loops = append(res.Loops, l)
+			} else if v.isUnsure(n) {
+				res.Unsure = append(res.Unsure, n.Pos())
 			}
 			return true
 		})
@@ -67,21 +78,21 @@ func run(pass *analysis.Pass) (any, error) {
 }
 
 type finder struct {
-	pass *analysis.Pass
+	info *types.Info
 	fx   *effect.Info
 	fn   *effect.Func
 }
 
 // loop judges n if it goes over a map, and returns nil if its order cannot be seen.
 func (v *finder) loop(n ast.Node, stack []ast.Node) *Loop {
-	info := v.pass.TypesInfo
+	info := v.info
 	switch n := n.(type) {
 	case *ast.RangeStmt:
 		x, keys, ok := v.overMap(n.X)
 		if !ok || n.Key == nil {
 			return nil // without variables each iteration is the same
 		}
-		l := &Loop{Node: n, HeadEnd: n.X.End(), Name: types.ExprString(x), Func: v.fn, PointerKeys: holdsPointer(keys)}
+		l := &Loop{Node: n, HeadEnd: n.X.End(), Name: types.ExprString(x), Func: v.fn, PointerKeys: HoldsPointer(keys)}
 		return v.judge(l, &loopBody{node: n, body: n.Body, m: x, key: v.keyObj(n)}, stack)
 	case *ast.ForStmt:
 		// for it.Next() { with it := reflect.Value.MapRange()
@@ -105,7 +116,7 @@ func (v *finder) loop(n ast.Node, stack []ast.Node) *Loop {
 				return v.judge(l, b, stack)
 			case *ast.Ident:
 				if obj, ok := info.Uses[arg].(*types.Var); ok && isParam(stack, info, obj) {
-					l.Seen = []Seen{{arg.Pos(), "it hands the entries to " + arg.Name, ""}}
+					l.Seen = []Seen{{Pos: arg.Pos(), What: "it hands the entries to " + arg.Name}}
 					return l
 				}
 			}
@@ -116,9 +127,27 @@ func (v *finder) loop(n ast.Node, stack []ast.Node) *Loop {
 	return nil
 }
 
+// isUnsure reports whether n is a call that goes over a map, or such a loop with a call in its body.
+func (v *finder) isUnsure(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.CallExpr:
+		_, _, ok := v.overMap(n)
+		return ok || isMethod(v.info, n, "sync", "Map", "Range")
+	case *ast.RangeStmt:
+		if _, _, ok := v.overMap(n.X); ok {
+			for part := range ast.Preorder(n.Body) {
+				if _, ok := part.(*ast.CallExpr); ok {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
 // overMap reports whether ranging over x goes over a map, and which keys it has.
 func (v *finder) overMap(x ast.Expr) (m ast.Expr, key types.Type, ok bool) {
-	info := v.pass.TypesInfo
+	info := v.info
 	t := info.TypeOf(x)
 	if t == nil {
 		return nil, nil, false
@@ -150,7 +179,7 @@ func (v *finder) overMap(x ast.Expr) (m ast.Expr, key types.Type, ok bool) {
 // inMapOrder reports whether a call gives a slice in the order of a map: slices.Collect(maps.Keys(m)),
 // reflect's MapKeys, and what x/exp's maps had before there were iterators.
 func (v *finder) inMapOrder(call *ast.CallExpr) (m ast.Expr, key types.Type, ok bool) {
-	fn, ok := typeutil.Callee(v.pass.TypesInfo, call).(*types.Func)
+	fn, ok := typeutil.Callee(v.info, call).(*types.Func)
 	if !ok || fn.Pkg() == nil {
 		return nil, nil, false
 	}
@@ -161,8 +190,8 @@ func (v *finder) inMapOrder(call *ast.CallExpr) (m ast.Expr, key types.Type, ok 
 		sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 		return sel.X, nil, ok
 	case fn.Pkg().Path() == "golang.org/x/exp/maps" && (fn.Name() == "Keys" || fn.Name() == "Values") && len(call.Args) == 1:
-		mt, ok := v.pass.TypesInfo.TypeOf(call.Args[0]).Underlying().(*types.Map)
-		if _, slice := v.pass.TypesInfo.TypeOf(call).(*types.Slice); !ok || !slice {
+		mt, ok := v.info.TypeOf(call.Args[0]).Underlying().(*types.Map)
+		if _, slice := v.info.TypeOf(call).(*types.Slice); !ok || !slice {
 			return nil, nil, false
 		}
 		return call.Args[0], mt.Key(), true
@@ -172,7 +201,7 @@ func (v *finder) inMapOrder(call *ast.CallExpr) (m ast.Expr, key types.Type, ok 
 
 // keyObj is the loop's variable for the map's key, nil if it has none.
 func (v *finder) keyObj(n *ast.RangeStmt) types.Object {
-	info := v.pass.TypesInfo
+	info := v.info
 	x := n.Key
 	if _, ok := info.TypeOf(n.X).Underlying().(*types.Slice); ok {
 		x = n.Value // of slices.Collect(maps.Keys(m))
@@ -203,11 +232,11 @@ func (v *finder) judge(l *Loop, b *loopBody, stack []ast.Node) *Loop {
 	if b.after == token.NoPos {
 		b.after = b.node.End()
 	}
-	if single(v.pass.TypesInfo, b, stack) {
+	if single(v.info, b, stack) {
 		return nil
 	}
 	b.finder, b.stack = v, stack
-	b.lits = localFuncs(v.pass.TypesInfo, v.fn.Node)
+	b.lits = localFuncs(v.info, v.fn.Node)
 	b.run()
 	l.Mutates = b.mutates
 	l.Seen = b.seen
@@ -220,7 +249,7 @@ func (v *finder) judge(l *Loop, b *loopBody, stack []ast.Node) *Loop {
 // collected judges slices.Collect(maps.Keys(m)), slices.AppendSeq and reflect's
 // MapKeys: a slice in the map's order; and maps.Keys(m) where it is returned or pulled from.
 func (v *finder) collected(call *ast.CallExpr, stack []ast.Node) *Loop {
-	info := v.pass.TypesInfo
+	info := v.info
 	m, key, ok := v.inMapOrder(call)
 	if !ok {
 		return v.handedOut(call, stack)
@@ -228,7 +257,7 @@ func (v *finder) collected(call *ast.CallExpr, stack []ast.Node) *Loop {
 	if len(stack) == 0 {
 		return nil
 	}
-	l := &Loop{Node: call, HeadEnd: call.End(), Name: types.ExprString(m), Func: v.fn, PointerKeys: holdsPointer(key)}
+	l := &Loop{Node: call, HeadEnd: call.End(), Name: types.ExprString(m), Func: v.fn, PointerKeys: HoldsPointer(key)}
 	var target ast.Expr
 	switch p := stack[len(stack)-1].(type) {
 	case *ast.AssignStmt:
@@ -246,14 +275,14 @@ func (v *finder) collected(call *ast.CallExpr, stack []ast.Node) *Loop {
 			if _, ok := effect.Sorts(outer); ok || insensitive(outer) {
 				return nil
 			}
-			l.Seen = []Seen{{call.Pos(), "it passes the unsorted slice to " + effect.Name(outer), ""}}
+			l.Seen = []Seen{{Pos: call.Pos(), What: "it passes the unsorted slice to " + effect.Name(outer)}}
 			return l
 		}
 		if effect.IsBuiltin(info, p, "len") || effect.IsBuiltin(info, p, "append") {
 			return nil
 		}
 	case *ast.ReturnStmt:
-		l.Seen = []Seen{{call.Pos(), "it returns the unsorted slice", ""}}
+		l.Seen = []Seen{{Pos: call.Pos(), What: "it returns the unsorted slice"}}
 		return l
 	case *ast.RangeStmt:
 		return nil // judged as a loop
@@ -266,7 +295,7 @@ func (v *finder) collected(call *ast.CallExpr, stack []ast.Node) *Loop {
 	}
 	b := &loopBody{finder: v, node: call, after: call.End(), stack: stack}
 	if what, ok := b.unsorted(target); ok {
-		l.Seen = []Seen{{call.Pos(), what, ""}}
+		l.Seen = []Seen{{Pos: call.Pos(), What: what}}
 		return l
 	}
 	return nil
@@ -274,7 +303,7 @@ func (v *finder) collected(call *ast.CallExpr, stack []ast.Node) *Loop {
 
 // handedOut judges maps.Keys(m) and its kin where others get the iterator.
 func (v *finder) handedOut(call *ast.CallExpr, stack []ast.Node) *Loop {
-	info := v.pass.TypesInfo
+	info := v.info
 	if fn, ok := typeutil.Callee(info, call).(*types.Func); !ok || fn.Pkg() == nil || fn.Pkg().Path() != "maps" || len(stack) == 0 {
 		return nil
 	}
@@ -297,5 +326,5 @@ func (v *finder) handedOut(call *ast.CallExpr, stack []ast.Node) *Loop {
 	if what == "" {
 		return nil
 	}
-	return &Loop{Node: call, HeadEnd: call.End(), Name: types.ExprString(m), Func: v.fn, PointerKeys: holdsPointer(key), Seen: []Seen{{call.Pos(), what, ""}}}
+	return &Loop{Node: call, HeadEnd: call.End(), Name: types.ExprString(m), Func: v.fn, PointerKeys: HoldsPointer(key), Seen: []Seen{{Pos: call.Pos(), What: what}}}
 }

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 )
 
-// holdsPointer reports whether hashing a value of type t hashes an address. Of interfaces,
+// HoldsPointer reports whether hashing a value of type t hashes an address. Of interfaces,
 // those with methods hold pointers as a rule, and the empty one holds values.
-func holdsPointer(t types.Type) bool { return holds(t, 0) }
+func HoldsPointer(t types.Type) bool { return holds(t, 0) }
 
 func holds(t types.Type, depth int) bool {
 	if t == nil || depth > 8 {

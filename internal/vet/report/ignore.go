@@ -40,23 +40,32 @@ var Ignores = &analysis.Analyzer{
 	ResultType:       reflect.TypeFor[*Index](),
 }
 
-func index(pass *analysis.Pass) (any, error) {
+func index(pass *analysis.Pass) (any, error) { return NewIndex(pass.Fset, pass.Files), nil }
+
+// NewIndex finds the directives in the files of a package.
+func NewIndex(fset *token.FileSet, files []*ast.File) *Index {
 	idx := &Index{generated: make(map[*token.File]bool)}
-	for _, file := range pass.Files {
-		if isGenerated(pass.Fset, file) {
-			idx.generated[pass.Fset.File(file.FileStart)] = true
+	for _, file := range files {
+		if isGenerated(fset, file) {
+			idx.generated[fset.File(file.FileStart)] = true
 		}
 		for _, group := range file.Comments {
 			for _, c := range group.List {
 				if d := parse(c); d != nil {
-					d.from, d.to = scope(pass.Fset, file, c)
-					d.generated = idx.generated[pass.Fset.File(c.Pos())]
+					d.from, d.to = scope(fset, file, c)
+					d.generated = idx.generated[fset.File(c.Pos())]
 					idx.directives = append(idx.directives, d)
 				}
 			}
 		}
 	}
-	return idx, nil
+	return idx
+}
+
+// Hides reports whether an analyzer's finding at pos is left out, because its file is generated or
+// a directive ignores it.
+func (idx *Index) Hides(fset *token.FileSet, analyzer string, pos token.Pos) bool {
+	return idx.generated[fset.File(pos)] || idx.match(analyzer, pos)
 }
 
 // isGenerated reports whether a file is generated. Analyzers see a file that imports C as cgo

@@ -49,10 +49,21 @@ func (r *Reporter) Ignored(pos token.Pos) bool {
 	return r.idx.match(r.pass.Analyzer.Name, pos)
 }
 
+// KeepDirectives notes that the analyzer's directives in or above n are of use. They may ignore a
+// finding that only the analysis of the whole module has.
+func (r *Reporter) KeepDirectives(n ast.Node) {
+	r.Ignored(n.Pos())
+	for _, d := range r.idx.All() {
+		if n.Pos() <= d.from && d.from < n.End() {
+			r.Ignored(d.from)
+		}
+	}
+}
+
 // Report reports d, unless a directive ignores it or it is outside of what was
 // asked for. Directives are matched first: an ignore is in use at every level.
 func (r *Reporter) Report(d analysis.Diagnostic, at Level) {
-	if r.idx.generated[r.pass.Fset.File(d.Pos)] || r.Ignored(d.Pos) {
+	if r.idx.Hides(r.pass.Fset, r.pass.Analyzer.Name, d.Pos) {
 		return
 	}
 	if Sim && at == Production || !Tests && inTest(r.pass.Fset, d.Pos) {
