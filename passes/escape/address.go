@@ -26,14 +26,6 @@ func isBasic(t types.Type, kind types.BasicKind) bool {
 	return ok && b.Kind() == kind
 }
 
-func isAddress(t types.Type) bool {
-	switch t.Underlying().(type) {
-	case *types.Pointer, *types.Chan:
-		return true
-	}
-	return isBasic(t, types.UnsafePointer)
-}
-
 // numberUse says what becomes of an address, outwards from its conversion; "" for
 // what does not depend on where things lie: pointers again, alignment, distances
 // within an object, arguments of system calls.

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/dstkit/dst/internal/vet/effect"
+	"github.com/dstkit/dst/internal/vet/order"
 	"github.com/dstkit/dst/internal/vet/report"
 )
 
@@ -17,6 +18,9 @@ func (c *checker) call(call *ast.CallExpr, stack []ast.Node) {
 	info := c.pass.TypesInfo
 	if tv := info.Types[call.Fun]; tv.IsType() {
 		c.conversion(call, tv.Type, stack)
+		if isBasic(tv.Type, types.UnsafePointer) {
+			c.rawBytes(call, stack)
+		}
 		return
 	}
 	fn, ok := typeutil.Callee(info, call).(*types.Func)
@@ -35,7 +39,7 @@ func (c *checker) call(call *ast.CallExpr, stack []ast.Node) {
 			c.stacks = append(c.stacks, call)
 		}
 	case "hash/maphash":
-		if n := len(call.Args); strings.HasSuffix(fn.Name(), "Comparable") && n > 0 && isAddress(info.TypeOf(call.Args[n-1])) {
+		if n := len(call.Args); strings.HasSuffix(fn.Name(), "Comparable") && n > 0 && order.HoldsPointer(info.TypeOf(call.Args[n-1])) {
 			c.found(call, report.Always, "hashes an address: addresses differ from run to run")
 		}
 	case "strconv", "fmt":

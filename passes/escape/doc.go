@@ -12,7 +12,8 @@
 //   - iteration over maps whose keys are or contain pointers, if the order has an effect: it
 //     depends on addresses;
 //   - addresses as text or numbers: %p; pointers, channels and functions that are printed; a pointer
-//     converted to a number that is kept or computed with;
+//     converted to a number that is kept or computed with; the raw bytes of a value that
+//     holds a pointer;
 //   - runtime.ReadMemStats, NumCPU, GOMAXPROCS and NumGoroutine in decisions, goroutine ids parsed out of
 //     stacks, and finalizers and cleanups that do more than release something: when they run is up
 //     to the garbage collector.
