@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/passes"
 	"github.com/dstkit/dst/passes/escape"
 	"github.com/dstkit/dst/passes/ignore"
+	"github.com/dstkit/dst/passes/internal/deterministic"
 	"github.com/dstkit/dst/passes/mapiter"
 )
 
@@ -69,7 +70,8 @@ func TestEnoughCases(t *testing.T) {
 	for _, a := range passes.All() {
 		dir := filepath.Join("testdata", "src", a.Name, "a")
 		want, ok := count(t, dir)
-		if a != ignore.Analyzer && min(want, ok) < 20 {
+		onlyChecksDirectives := a == ignore.Analyzer || a == deterministic.Analyzer
+		if !onlyChecksDirectives && min(want, ok) < 20 {
 			t.Errorf("%s has %d constructs that are reported and %d that are silent: expected 20 of each at least", dir, want, ok)
 		}
 	}

@@ -27,13 +27,12 @@ var (
 		text/scanner text/tabwriter text/template text/template/parse unicode unicode/utf16 unicode/utf8`)
 
 	exceptions = map[string]string{
-		"archive/tar mapiter":       "an error names whichever bad PAX record comes first",
-		"context wallclock":         "deadlines are times",
-		"html/template mapiter":     "an error names whichever bad template comes first",
-		"mime mapiter":              "types read from the machine's tables",
-		"mime/multipart globalrand": "the boundary is random",
-		"mime/multipart mapiter":    "an error of whichever file cannot be removed",
-		"text/template mapiter":     "templates are copied, and named in a message, in the order of the map",
+		"archive/tar mapiter":    "an error names whichever bad PAX record comes first",
+		"context wallclock":      "deadlines are times",
+		"html/template mapiter":  "an error names whichever bad template comes first",
+		"mime mapiter":           "types read from the machine's tables",
+		"mime/multipart mapiter": "an error of whichever file cannot be removed",
+		"text/template mapiter":  "templates are copied, and named in a message, in the order of the map",
 	}
 )
 

@@ -35,6 +35,10 @@ func run(pass *analysis.Pass) (any, error) {
 		Kind:  effect.Rand,
 		Does:  "draws randomness that is not seeded",
 		Holds: "holds randomness that is not seeded",
+		Quiet: func(s effect.Site) bool {
+			// Package crypto/rand makes keys, which must differ. A site without an object generates one.
+			return s.Far || s.Obj == nil || s.Obj.Pkg().Path() == "crypto/rand"
+		},
 		Skip: func(s effect.Site) bool {
 			for _, c := range seeds {
 				if c.Pos() <= s.Node.Pos() && s.Node.Pos() < c.Args[0].Pos() {

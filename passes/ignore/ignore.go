@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/vet/report"
 	"github.com/dstkit/dst/passes/escape"
 	"github.com/dstkit/dst/passes/globalrand"
+	"github.com/dstkit/dst/passes/internal/deterministic"
 	"github.com/dstkit/dst/passes/internal/doc"
 	"github.com/dstkit/dst/passes/mapiter"
 	"github.com/dstkit/dst/passes/straygo"
@@ -22,7 +23,7 @@ var text string
 
 // Ignorable lists the analyzers whose findings can be ignored.
 var Ignorable = []*analysis.Analyzer{
-	escape.Analyzer, globalrand.Analyzer, mapiter.Analyzer, straygo.Analyzer, wallclock.Analyzer,
+	deterministic.Analyzer, escape.Analyzer, globalrand.Analyzer, mapiter.Analyzer, straygo.Analyzer, wallclock.Analyzer,
 }
 
 // Analyzer checks directives. It requires the others, so that it comes after them.

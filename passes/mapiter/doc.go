@@ -30,6 +30,9 @@
 // a panic in the loop; entries put into another map under a key that
 // may repeat; predicates and callbacks of which only the result counts.
 //
+// The finding is serious if the order reaches data: a list, a string, a hash or a chosen entry that is
+// not only logged, and that no sort without ties cures. All other findings are warnings.
+//
 // In a simulation the order follows from the seed, so with -sim nothing is reported.
 // Maps keyed by pointers cannot be sorted by key; the escape analyzer reports those.
 package mapiter

@@ -7,14 +7,15 @@
 //
 // What a function does with the time differs from run to run. The analyzer
 // reports, once for each function, the functions of package time that it calls
-// or uses as a value (now: time.Now), and calls of other modules that lead
-// to them, with the chain of calls:
+// or uses as a value (now: time.Now):
 //
-//	reads the clock: Server.dial → helper.Deadline → time.Now
+//	reads the clock: Server.dial → time.Now
 //
-// A function of the same module is reported itself, not each of its callers.
-// Functions of std that do IO (net, os, log) are not reported: everybody expects them to
-// depend on time.
+// A function is reported itself, not each of its callers. A clock inside another module is not
+// reported, nor is a time that only serves as a deadline.
+//
+// The finding is serious if code that must be deterministic uses the time as data; see
+// "dstvet help deterministic". That includes a time that another module returns.
 //
 // In a simulation time follows from the seed, so with -sim nothing is reported.
 package wallclock

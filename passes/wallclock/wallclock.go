@@ -2,6 +2,8 @@ package wallclock
 
 import (
 	_ "embed"
+	"go/ast"
+	"maps"
 
 	"golang.org/x/tools/go/analysis"
 
@@ -28,10 +30,15 @@ func run(pass *analysis.Pass) (any, error) {
 	fx := pass.ResultOf[order.Analyzer].(*order.Result)
 	rep := report.New(pass)
 	seeds := fx.ClockSeeds()
+	forDeadline := map[ast.Node]bool{}
+	for _, file := range pass.Files {
+		maps.Copy(forDeadline, deadlines(pass.TypesInfo, file))
+	}
 	check := site.Check{
 		Kind:  effect.Clock,
 		Does:  "reads the clock",
 		Holds: "holds the clock",
+		Quiet: func(s effect.Site) bool { return s.Far || forDeadline[s.Node] },
 		Skip: func(s effect.Site) bool {
 			for _, c := range seeds {
 				if c.Pos() <= s.Node.Pos() && s.Node.Pos() < c.End() {

@@ -20,6 +20,7 @@ type Check struct {
 	Holds string // "holds the clock": of a function or variable that uses a source as a value
 	Level report.Level
 	Skip  func(effect.Site) bool
+	Quiet func(effect.Site) bool // like Skip, but a directive there is still of use
 }
 
 // Report tells the findings of c.
@@ -36,6 +37,9 @@ func (c Check) Report(pass *analysis.Pass, rep *report.Reporter, fx *effect.Info
 		for i := range f.Sites {
 			s := &f.Sites[i]
 			if s.Reach.Kind != c.Kind || c.Skip != nil && c.Skip(*s) || rep.Ignored(s.Node.Pos()) {
+				continue
+			}
+			if c.Quiet != nil && c.Quiet(*s) {
 				continue
 			}
 			if report.Every {

@@ -17,11 +17,11 @@ var seed = maphash.MakeSeed() // want `: var seed → maphash.MakeSeed`
 
 var salt = rand.Int63() // want `: var salt → rand.Int63`
 
-var name = lib.ID() // want `: var name → lib.ID → .* \(and 1 more place in this package\)`
+var name = lib.ID() // ok: in a dependency
 
 var source = rand.New(rand.NewSource(time.Now().UnixNano())) // want `seeds a generator from the clock: rand.NewSource`
 
-var entropy = crand.Reader // want `holds randomness that is not seeded: var entropy → rand.Reader`
+var entropy = crand.Reader // ok: keys must differ
 
 var pick = rand.Intn // want `holds randomness that is not seeded: var pick → rand.Intn`
 
@@ -43,13 +43,13 @@ func v2N() time.Duration { return randv2.N(time.Second) } // want `v2N → rand.
 
 func v2Shuffle(s []int) { randv2.Shuffle(len(s), func(i, j int) { s[i], s[j] = s[j], s[i] }) } // want `v2Shuffle → rand.Shuffle`
 
-func crypto(b []byte) { crand.Read(b) } // want `crypto → rand.Read`
+func crypto(b []byte) { crand.Read(b) } // ok: keys must differ
 
-func text() string { return crand.Text() } // want `text → rand.Text`
+func text() string { return crand.Text() } // ok: keys must differ
 
-func prime() (*big.Int, error) { return crand.Prime(crand.Reader, 64) } // want `prime → rand.Prime \(and 1 more place in this function\)`
+func prime() (*big.Int, error) { return crand.Prime(crand.Reader, 64) } // ok: keys must differ
 
-func reader(b []byte) { io.ReadFull(crand.Reader, b) } // want `holds randomness that is not seeded: reader → rand.Reader`
+func reader(b []byte) { io.ReadFull(crand.Reader, b) } // ok: keys must differ
 
 func method() func(int) int { return rand.Intn } // want `holds randomness that is not seeded: method → rand.Intn`
 
@@ -73,11 +73,11 @@ func hash(s string) uint64 {
 	return h.Sum64()
 }
 
-func far() int { return lib.Jitter(3) } // want `far → lib.Jitter → rand.Intn`
+func far() int { return lib.Jitter(3) } // ok: in a dependency
 
 func farVar() string { return lib.ID() } // told above
 
-func boundary(w io.Writer) { multipart.NewWriter(w) } // want `boundary → multipart.NewWriter → `
+func boundary(w io.Writer) { multipart.NewWriter(w) } // ok: in a dependency
 
 func closure() func() int { return func() int { return rand.Int() } } // want `closure → rand.Int`
 
@@ -87,6 +87,6 @@ func clockSeedKept() *rand.Rand {
 }
 
 func key() ed25519.PrivateKey {
-	_, k, _ := ed25519.GenerateKey(nil) // want `draws randomness that is not seeded: key → ed25519.GenerateKey`
+	_, k, _ := ed25519.GenerateKey(nil) // ok: keys must differ
 	return k
 }

@@ -12,7 +12,7 @@ var now = time.Now // want `holds the clock: var now → time.Now`
 
 var lazy = func() time.Time { return time.Now() } // want `reads the clock: var lazy → time.Now`
 
-var id = lib.Stamp() // want `reads the clock: var id → lib.Stamp → lib.stamp → time.Now \(and 1 more place in this package\)`
+var id = lib.Stamp() // ok: in a dependency
 
 var helped = stamp() // stamp is told
 
@@ -60,22 +60,22 @@ func many() time.Duration {
 
 func far() int64 { return lib.Stamp() } // told above
 
-func farWait() { lib.Wait(1) } // want `farWait → lib.Wait → time.Sleep`
+func farWait() { lib.Wait(1) } // ok: in a dependency
 
 func farValue() func() int64 { return valued(lib.Wait) }
 
 func valued(func(time.Duration)) func() int64 { return nil }
 
-func farVar() time.Time { return lib.Clock() } // want `farVar → lib.Clock → time.Now`
+func farVar() time.Time { return lib.Clock() } // ok: in a dependency
 
-func farMethod(r lib.Realtime) time.Time { return r.Now() } // want `farMethod → lib.Realtime.Now → time.Now \(and 1 more place in this package\)`
+func farMethod(r lib.Realtime) time.Time { return r.Now() } // ok: in a dependency
 
 func farMethodValue(r lib.Realtime) func() time.Time { return r.Now }
 
-func farLazy() func() time.Time { return lib.Lazy() } // want `farLazy → lib.Lazy → time.Now`
+func farLazy() func() time.Time { return lib.Lazy() } // ok: in a dependency
 
 func timeout(ctx context.Context) (context.Context, func()) {
-	return context.WithTimeout(ctx, time.Second) // want `timeout → context.WithTimeout → `
+	return context.WithTimeout(ctx, time.Second) // ok: a deadline
 }
 
 func closure() func() time.Time {
@@ -97,9 +97,9 @@ func (s *server) run() { time.Sleep(1) } // want `server.run → time.Sleep`
 
 func generic[T any](v T) (T, time.Time) { return v, time.Now() } // want `generic → time.Now`
 
-func farInterface() time.Time { return lib.NewTimer().Now() } // want `farInterface → lib.NewTimer → lib.Realtime.Now → time.Now`
+func farInterface() time.Time { return lib.NewTimer().Now() } // ok: in a dependency
 
-func farInterfaceVar() time.Time { return lib.Default.Now() } // want `farInterfaceVar → lib.Default → lib.Realtime.Now → time.Now`
+func farInterfaceVar() time.Time { return lib.Default.Now() } // ok: in a dependency
 
 type wall struct{}
 
