@@ -14,8 +14,6 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/passes"
-	"golang.org/x/tools/go/analysis"
 )
 
 // A baseline is a file of known findings, with an [entry] on each line. A comment starts with #, on a
@@ -100,7 +98,7 @@ func (b *baseline) parse(line string) error {
 		return errors.New("expected a baseline of dstvet, found one of dst hunt; give each its own file")
 	}
 	if m := entryLine.FindStringSubmatch(plain); m != nil {
-		if !slices.ContainsFunc(withRetired(passes.All()), func(a *analysis.Analyzer) bool { return a.Name == m[1] }) {
+		if !isAnalyzer(m[1]) {
 			return fmt.Errorf("expected an analyzer that \"dstvet help\" lists, found %.60q; correct the entry, or upgrade dstvet", m[1])
 		}
 		nth, _ := strconv.Atoi(m[4]) // the pattern allows only small numbers
@@ -168,7 +166,7 @@ func (q request) applyBaseline(found *findings, selected selection, complete boo
 	case known > 0:
 		fmt.Fprintf(stderr, "dstvet: %s in %s\n", text.Count(known, "known finding"), b.path)
 	}
-	if !complete || slices.ContainsFunc(q.rest, omitsFindings) {
+	if !complete || q.ci || slices.ContainsFunc(q.rest, omitsFindings) {
 		return nil
 	}
 	for _, e := range unmatched {

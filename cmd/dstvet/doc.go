@@ -10,6 +10,7 @@
 // Packages are named as for go vet, which does the loading: its build flags (-tags,
 // -C, -mod, …) are taken, and results are kept in the build cache. The other flags:
 //
+//	-ci        report only serious findings: nondeterminism that reaches data
 //	-sim       report only what stays nondeterministic inside the simulator
 //	-test      report what is found in _test.go files too
 //	-NAME      run only this analyzer; -NAME=false, all but this one
@@ -26,5 +27,5 @@
 // cannot be analysed or a pattern matches none, 2 for wrong usage.
 // With -json and -sarif findings do not count; with
 // -diff, 1 says that the diff is not empty. Under go vet, its exit codes hold,
-// and there is no -baseline.
+// and there is no -ci or -baseline.
 package main

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/report/sarif"
 )
 
 // The JSON that go vet prints: package → analyzer → diagnostics or an error.
@@ -23,6 +25,7 @@ type (
 		Message  string          `json:"message"`
 		Fixes    json.RawMessage `json:"suggested_fixes,omitempty"`
 		Related  []related       `json:"related,omitempty"`
+		Level    sarif.Level     `json:"level"`           // Error for a serious finding, which -ci reports too
 		Known    *bool           `json:"known,omitempty"` // whether the baseline has it; nil without one
 	}
 	related struct {
@@ -50,6 +53,7 @@ func (f finding) known() bool { return f.Known != nil && *f.Known }
 type findings struct {
 	list   []finding
 	errors []string
+	roots  int // functions that must be deterministic
 }
 
 // decode reads the objects that go vet -json prints, one a package, between lines
@@ -84,6 +88,12 @@ func decode(r io.Reader) (*findings, error) {
 			}
 		}
 	}
+	f.sort()
+	return f, nil
+}
+
+// sort puts the findings in the order of their places, and removes duplicates.
+func (f *findings) sort() {
 	slices.Sort(f.errors)
 	slices.SortFunc(f.list, func(a, b finding) int {
 		return cmp.Or(cmp.Compare(a.file, b.file), cmp.Compare(a.line, b.line), cmp.Compare(a.col, b.col),
@@ -92,7 +102,6 @@ func decode(r io.Reader) (*findings, error) {
 	f.list = slices.CompactFunc(f.list, func(a, b finding) bool {
 		return a.Posn == b.Posn && a.analyzer == b.analyzer && a.Message == b.Message
 	})
-	return f, nil
 }
 
 func (f *findings) add(pkg, name string, raw json.RawMessage) error {
@@ -106,6 +115,7 @@ func (f *findings) add(pkg, name string, raw json.RawMessage) error {
 		return fmt.Errorf("%s: %s: %w", pkg, name, err)
 	}
 	for _, d := range list {
+		d.Level = sarif.Warning
 		file, line, col := split(d.Posn)
 		f.list = append(f.list, finding{pkg, name, d, file, line, col})
 	}

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/tools/go/analysis/unitchecker"
 
+	"github.com/dstkit/dst/internal/report/sarif"
 	"github.com/dstkit/dst/passes"
 )
 
@@ -35,6 +36,7 @@ Usage:
 
 Flags:
 
+	-ci        report only serious findings: nondeterminism that reaches data (not under go vet)
 	-sim       report only nondeterminism that remains in simulation
 	-test      include findings in _test.go files
 	-NAME      run only this analyzer; -NAME=false disables it
@@ -77,7 +79,7 @@ func isProtocol(args []string) bool {
 type request struct {
 	json, sarif, fix, diff bool
 	baseline               string
-	accept                 bool
+	accept, ci             bool
 	rest                   []string
 }
 
@@ -101,6 +103,8 @@ func parse(args []string) (request, error) {
 			q.fix = true
 		case name == "diff":
 			q.diff = true
+		case name == "ci" || name == "ci=true" || name == "ci=false":
+			q.ci = name != "ci=false"
 		case name == "accept" || name == "accept=true" || name == "accept=false":
 			q.accept = name != "accept=false"
 		case name == "baseline" || strings.HasPrefix(name, "baseline="):
@@ -128,6 +132,8 @@ func parse(args []string) (request, error) {
 		return q, errors.New("expected one of -json, -sarif and -fix/-diff at most")
 	case q.accept && q.baseline == "":
 		return q, errors.New("-accept needs -baseline=FILE, to which it writes")
+	case q.ci && (q.fix || q.diff):
+		return q, errors.New("-fix and -diff apply to all findings, so they cannot be used with -ci")
 	case q.baseline != "" && (q.fix || q.diff):
 		return q, errors.New("-fix and -diff apply to all findings, so they cannot be used with -baseline")
 	}
@@ -168,7 +174,18 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	warnRetired(q.rest, stderr)
 	if q.baseline != "" {
-		q.baseline, vet = inDir(dir, q.baseline), append(vet, "-every")
+		q.rest = slices.Insert(q.rest, 0, "-every")
+	}
+	line, err := parseVetLine(q.rest)
+	if err == nil && q.ci {
+		err = line.checkForCI()
+	}
+	if err != nil {
+		fmt.Fprintf(stderr, "dstvet: %v\n", err)
+		return exitUsage
+	}
+	if q.baseline != "" {
+		q.baseline = inDir(dir, q.baseline)
 		if _, err := readBaseline(q.baseline, q.accept); err != nil { // before the analysis, which may take minutes
 			fmt.Fprintf(stderr, "dstvet: %v\n", err)
 			return exitError
@@ -188,13 +205,23 @@ func run(args []string, stdout, stderr io.Writer) int {
 		return goCommand(append(vet, q.rest...), stdout, stderr)
 	}
 	var out bytes.Buffer
-	code := goCommand(append(append(vet, "-json"), q.rest...), &out, stderr)
+	code := 0
+	if !q.ci {
+		code = goCommand(append(append(vet, "-json"), q.rest...), &out, stderr)
+	}
 	found, err := decode(&out)
 	if err != nil {
 		fmt.Fprintf(stderr, "dstvet: cannot parse the output of go vet: %v\n", err)
 		return exitError
 	}
 	found.keepSelected(selected.paths)
+	// A simulation controls all that the analysis of the whole module finds.
+	if code != exitUsage && !line.has("sim") {
+		// If go vet has failed, it has said why.
+		if err := found.addSerious(dir, line, selected, stderr); err != nil && code == 0 {
+			found.errors = append(found.errors, err.Error())
+		}
+	}
 	for _, e := range found.errors {
 		fmt.Fprintf(stderr, "dstvet: %s\n", e)
 		code = max(code, exitError)
@@ -205,26 +232,37 @@ func run(args []string, stdout, stderr io.Writer) int {
 			code, found.errors = max(code, exitError), append(found.errors, err.Error())
 		}
 	}
-	switch {
-	case q.json:
-		err = found.printJSON(stdout)
-	case q.sarif:
-		if code != 0 && len(found.errors) == 0 {
-			found.errors = append(found.errors, "go vet failed: some packages were not analyzed")
-		}
-		err = found.printSARIF(stdout)
-	default:
-		found.list = slices.DeleteFunc(found.list, finding.known)
-		err = found.printText(stdout)
-		if code == 0 && len(found.list) > 0 {
-			code = exitFindings
-		}
+	if code != 0 && len(found.errors) == 0 {
+		found.errors = append(found.errors, "go vet failed: some packages were not analyzed")
 	}
-	if err != nil {
+	if err := q.print(found, stdout); err != nil {
 		fmt.Fprintf(stderr, "dstvet: %v\n", err)
 		return exitError
 	}
+	inText := !q.json && !q.sarif
+	switch {
+	case q.ci && code == 0:
+		fmt.Fprintf(stderr, "dstvet: %s\n", found.summaryForCI())
+	case !q.ci && inText && !line.has("sim") && len(found.list) > 0:
+		fmt.Fprintf(stderr, "dstvet: %s\n", found.summary())
+	}
+	if code == 0 && inText && len(found.list) > 0 {
+		return exitFindings
+	}
 	return code
+}
+
+// print prints the findings in the requested format. Text leaves out and removes the known ones.
+func (q request) print(found *findings, stdout io.Writer) error {
+	switch {
+	case q.json:
+		return found.printJSON(stdout)
+	case q.sarif:
+		return found.printSARIF(stdout)
+	}
+	found.list = slices.DeleteFunc(found.list, finding.known)
+	found.list = append(found.withLevel(sarif.Error), found.withLevel(sarif.Warning)...)
+	return found.printText(stdout)
 }
 
 // inDir returns a path as the go command would see it after a flag -C, if there is one.

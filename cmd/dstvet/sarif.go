@@ -33,7 +33,7 @@ func (f *findings) printSARIF(w io.Writer) error {
 		sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", key, times[key]))
 		times[key]++
 		r := sarif.Result{
-			Rule: x.analyzer, Message: x.Message, Location: loc, Known: x.Known,
+			Rule: x.analyzer, Message: x.Message, Location: loc, Known: x.Known, Level: x.Level,
 			Fingerprints: map[string]string{"dstvet/v1": hex.EncodeToString(sum[:16])},
 		}
 		for _, rel := range x.Related {

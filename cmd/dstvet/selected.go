@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/tools/go/analysis"
 
 	"github.com/dstkit/dst/passes"
 )
@@ -15,6 +18,7 @@ import (
 type selection struct {
 	paths     []string
 	foreign   []string // those that are not in a main module
+	modules   []string // patterns for all packages of their main modules
 	unmatched []string // quoted patterns, about which the go command only warns
 }
 
@@ -23,7 +27,7 @@ var unmatchedRE = regexp.MustCompile(`(?m)^go: warning: (".*") matched no packag
 // selectPackages lists the packages. Dir is a flag -C, which comes first, and rest holds the other
 // arguments of go vet. If go list rejects them, the selection is empty, and go vet reports why.
 func selectPackages(dir, rest []string) (s selection) {
-	args := slices.Concat([]string{"list"}, dir, []string{"-e", "-find", "-f={{.ImportPath}}{{with .Module}}{{if .Main}} main{{end}}{{end}}"})
+	args := slices.Concat([]string{"list"}, dir, []string{"-e", "-find", "-f={{.ImportPath}}{{with .Module}}{{if .Main}} {{.Dir}}{{end}}{{end}}"})
 	for i := 0; i < len(rest); i++ {
 		if rest[i] == "-c" || rest[i] == "--c" {
 			i++ // its value
@@ -36,7 +40,11 @@ func selectPackages(dir, rest []string) (s selection) {
 		return s
 	}
 	for line := range strings.Lines(out.String()) {
-		path, main := strings.CutSuffix(strings.TrimSpace(line), " main")
+		path, moduleDir, main := strings.Cut(strings.TrimSpace(line), " ")
+		all := filepath.Join(moduleDir, "...")
+		if main && path != "command-line-arguments" && !slices.Contains(s.modules, all) {
+			s.modules = append(s.modules, all)
+		}
 		if s.paths = append(s.paths, path); !main && path != "command-line-arguments" {
 			s.foreign = append(s.foreign, path)
 		}
@@ -77,10 +85,9 @@ func vetFlag(arg string) bool {
 	}
 	name, _, _ = strings.Cut(strings.TrimPrefix(name, "-"), "=")
 	name, _, _ = strings.Cut(name, ".") // mapiter.sim
-	for _, a := range withRetired(passes.All()) {
-		if name == a.Name {
-			return true
-		}
-	}
-	return name == "sim" || name == "test" || name == "every" || name == "c"
+	return isAnalyzer(name) || name == "sim" || name == "test" || name == "every" || name == "c"
+}
+
+func isAnalyzer(name string) bool {
+	return slices.ContainsFunc(withRetired(passes.All()), func(a *analysis.Analyzer) bool { return a.Name == name })
 }

@@ -2,6 +2,7 @@
 package sarif
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -20,7 +21,7 @@ const (
 // maxMessage bounds messages, which quote test output, because the size of an upload is limited.
 const maxMessage = 4096
 
-// A Level is the severity of a rule's results.
+// A Level is the severity of a result.
 type Level string
 
 // The levels in use.
@@ -51,6 +52,7 @@ type Result struct {
 	Location     Location
 	Related      []Related
 	Fingerprints map[string]string
+	Level        Level // if not that of its rule
 	Known        *bool // whether a baseline has it; nil if the tool has no baselines
 }
 
@@ -148,7 +150,7 @@ func (r Run) Write(w io.Writer) error {
 		if i < 0 {
 			return fmt.Errorf("sarif: expected a rule of %s, found %q", r.Tool, x.Rule)
 		}
-		results = append(results, x.encode(i, r.Rules[i].Level))
+		results = append(results, x.encode(i, cmp.Or(x.Level, r.Rules[i].Level)))
 	}
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
