@@ -83,7 +83,8 @@ func (f *findings) addSerious(dir []string, line vetLine, selected selection, st
 		return errors.New("go list found no packages: check the flags and the patterns")
 	}
 	if len(result.Skipped) > 0 {
-		fmt.Fprintf(stderr, "dstvet: roots and callers are missing from packages that do not compile: %s\n", strings.Join(result.Skipped, " "))
+		skipped := text.Count(len(result.Skipped), "package")
+		fmt.Fprintf(stderr, "dstvet: roots and callers may be missing: could not compile %s, starting with %s\n", skipped, result.Skipped[0])
 	}
 	f.roots = result.Roots
 	places := map[string]int{}

@@ -121,10 +121,11 @@ func (f *flow) indexed(n node, t taint) (sorted bool) {
 }
 
 // truncates reports whether a slice expression drops elements at the end. A bound that is counted
-// up, as in list[:filled], drops only unused room.
+// up, as in list[:filled], drops only unused room, and a loop over list[from:to] makes batches.
 func (p *program) truncates(slice node) bool {
 	x := slice.Node().(*ast.SliceExpr)
-	if x.High == nil || x.Slice3 || types.ExprString(x.High) == "0" {
+	_, inLoop := loopAround(slice)
+	if x.High == nil || x.Slice3 || inLoop && x.Low != nil || types.ExprString(x.High) == "0" {
 		return false
 	}
 	bound := p.variable(slice.Child(x.High))
