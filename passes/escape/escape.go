@@ -2,6 +2,7 @@ package escape
 
 import (
 	_ "embed"
+	"strings"
 	"go/ast"
 
 	"golang.org/x/tools/go/analysis"
@@ -35,6 +36,7 @@ func run(pass *analysis.Pass) (any, error) {
 		{Kind: effect.Syscall, Level: report.Always, Does: "makes system calls that the simulator does not see"},
 		{Kind: effect.Trapped, Does: "makes system calls that only a simulation on amd64 sees"},
 	} {
+		c.Quiet = entersSimulator
 		c.Report(pass, rep, fx.Info)
 	}
 	for _, pos := range fx.Unsure {
@@ -87,4 +89,9 @@ func (c *checker) check() {
 			c.found(n, report.Production, "parses a stack: goroutine ids and addresses in it differ from run to run")
 		}
 	}
+}
+
+// entersSimulator reports whether a site calls dst itself, whose workers and stubs are no escape.
+func entersSimulator(s effect.Site) bool {
+	return s.Far && strings.HasPrefix(s.Obj.Pkg().Path()+"/", "github.com/dstkit/dst/")
 }
