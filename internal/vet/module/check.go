@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/dstkit/dst/internal/vet/effect"
 	"github.com/dstkit/dst/internal/vet/order"
 	"github.com/dstkit/dst/internal/vet/report"
 )
@@ -173,11 +174,11 @@ func (c *checker) checkOrder(n node) {
 // checkRoot reports the sources that matter only in a function f that a root reaches.
 func (c *checker) checkRoot(n node, f *function) {
 	if what := c.blocksNatively(n); what != "" && f.root.framework.replays {
-		c.report(n, cause{analyzer: c.analyzerFor(n), does: what + ", which a replay does not repeat"}, nil, nil)
+		c.report(n, cause{analyzer: c.analyzerFor(n), does: what + ", which a replay does not repeat"}, c.called(n), nil)
 		return
 	}
 	if code, ok := c.launched(n); ok && !c.isAwaited(n) && !c.runsOnlyTelemetry(code) {
-		c.report(n, cause{analyzer: c.analyzerFor(n), does: "starts a goroutine and does not wait for it"}, nil, nil)
+		c.report(n, cause{analyzer: c.analyzerFor(n), does: "starts a goroutine and does not wait for it"}, c.called(n), nil)
 	}
 	finishing := cause{analyzer: deterministic, does: "depends on the order in which goroutines finish"}
 	if _, ok := c.launched(n); ok {
@@ -234,6 +235,14 @@ func (c *checker) blocksNatively(n node) string {
 		return "uses a channel"
 	}
 	return ""
+}
+
+// called returns the end of a finding's chain: the function that n calls, if it is a call.
+func (c *checker) called(n node) []string {
+	if _, isCall := n.Node().(*ast.CallExpr); !isCall {
+		return nil
+	}
+	return []string{effect.Name(c.callee(n))}
 }
 
 // analyzerFor returns the analyzer for a statement, or for a call that may be one of package time.

@@ -8,13 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/vet/effect"
 	"github.com/dstkit/dst/internal/vet/report"
 )
 
 // reportFlow reports the origin of a flow that has reached data. The flow may be nil.
 func (c *checker) reportFlow(f *flow, why cause, chain []string) {
-	if f != nil && f.sink != nil {
+	if f != nil && f.use() != nil {
 		c.report(f.origin, why, chain, f)
 	}
 }
@@ -28,7 +27,7 @@ func (c *checker) report(n node, why cause, chain []string, f *flow) {
 	}
 	if f != nil {
 		finding.Message += "; " + c.describe(f)
-		finding.Use = c.fset.Position(f.sink.at.Node().Pos())
+		finding.Use = c.fset.Position(f.use().at.Node().Pos())
 	}
 	c.add(n, c.named(n), finding)
 }
@@ -36,10 +35,10 @@ func (c *checker) report(n node, why cause, chain []string, f *flow) {
 // describe says what becomes of a flow's value.
 func (c *checker) describe(f *flow) string {
 	if f.tie.Valid() {
-		return "the sort in " + c.name(f.tie) + " leaves ties"
+		return "the sort in " + c.name(f.tie) + " leaves ties, so compare the map's key too"
 	}
-	description := cmp.Or(f.subject, "the value") + " " + f.sink.what
-	if user := c.name(f.sink.at); user != c.name(f.origin) && !strings.HasSuffix(description, " "+user) {
+	description := cmp.Or(f.subject, "the value") + " " + f.use().what
+	if user := c.name(f.use().at); user != c.name(f.origin) && !strings.HasSuffix(description, " "+user) {
 		description += " in " + user
 	}
 	return description
@@ -112,7 +111,7 @@ func (c *checker) foldLeaks() {
 	})
 	for _, call := range leaks {
 		does := fmt.Sprintf("reaches %d sources of nondeterminism, which -every lists, through one call", behind[call])
-		c.report(call, cause{analyzer: deterministic, does: does}, []string{effect.Name(c.callee(call))}, nil)
+		c.report(call, cause{analyzer: deterministic, does: does}, c.called(call), nil)
 	}
 }
 

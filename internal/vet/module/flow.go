@@ -26,6 +26,8 @@ type flow struct {
 
 	subject string // what is followed, for a message
 	sink    *sink  // the first use as data
+	kept    *sink  // the first store in a root's state
+	logged  bool   // the value has reached telemetry or a deadline
 	tie     node   // a sort on the way that leaves ties, if valid
 	exits   []exit // the calls at which the value leaves its package
 	goal    goal
@@ -75,6 +77,15 @@ func (f *flow) arrive(at node, what string) {
 	}
 }
 
+// use returns the use of the value as data, or nil. State that a root keeps only for itself counts,
+// unless it is kept for a log.
+func (f *flow) use() *sink {
+	if f.sink == nil && !f.logged {
+		return f.kept
+	}
+	return f.sink
+}
+
 func (f *flow) visit(n node, t taint) visit {
 	key := visit{at: n, taint: t}
 	if len(f.frames) > 0 {
@@ -95,13 +106,29 @@ func (f *flow) through(at node, field string, follow func()) {
 	}
 }
 
+// about runs follow, and keeps the new subject only if that reaches data.
+func (f *flow) about(subject string, follow func()) {
+	if f.sink != nil {
+		return
+	}
+	outer := f.subject
+	f.subject = subject
+	follow()
+	if f.sink == nil {
+		f.subject = outer
+	}
+}
+
 // expression follows the value of n.
 func (f *flow) expression(n node, t taint) (sorted bool) {
 	key := f.visit(n, t)
 	sorted, seen := f.seen[key]
-	// An error's text is read by people, like a log.
-	if seen || f.sink != nil || isError(f.typeOf(n)) {
+	if seen || f.sink != nil {
 		return sorted
+	}
+	if isError(f.typeOf(n)) {
+		f.logged = true // an error's text is read by people, like a log
+		return false
 	}
 	if t.isTooDeep() {
 		f.arrive(n, "is stored in "+written(n))
@@ -119,10 +146,11 @@ func (f *flow) parent(n node, t taint) (sorted bool) {
 	case edge.ParenExpr_X, edge.StarExpr_X, edge.TypeAssertExpr_X, edge.CallExpr_Fun:
 		return f.expression(parent, t)
 	case edge.SliceExpr_X:
-		if t.isUnordered() && f.truncates(parent) {
-			t.aspect = content // no later sort brings back the other elements
+		if !t.isUnordered() || !f.truncates(parent) {
+			return f.expression(parent, t)
 		}
-		return f.expression(parent, t)
+		// No later sort brings back the other elements.
+		f.about("the part "+written(parent), func() { f.expression(parent, taint{aspect: content}) })
 	case edge.UnaryExpr_X:
 		if parent.Node().(*ast.UnaryExpr).Op == token.ARROW {
 			return f.part(parent, t, element)
@@ -133,7 +161,7 @@ func (f *flow) parent(n node, t taint) (sorted bool) {
 	case edge.IndexExpr_X:
 		return f.indexed(parent, t)
 	case edge.IndexExpr_Index:
-		if parent.ParentEdgeKind() == edge.AssignStmt_Lhs {
+		if isTarget(parent) {
 			f.arrive(n, "is a key of "+written(first(parent)))
 		}
 		f.expression(parent, taint{aspect: content})
@@ -162,6 +190,17 @@ func (f *flow) parent(n node, t taint) (sorted bool) {
 	return false
 }
 
+// isTarget reports whether n, or one of its fields or elements, is changed by its statement.
+func isTarget(n node) bool {
+	switch n.ParentEdgeKind() {
+	case edge.AssignStmt_Lhs, edge.IncDecStmt_X:
+		return true
+	case edge.SelectorExpr_X, edge.IndexExpr_X:
+		return isTarget(n.Parent())
+	}
+	return false
+}
+
 // part follows n, which is a field or an element of a value with taint t.
 func (f *flow) part(n node, t taint, step *types.Var) (sorted bool) {
 	t, differs := t.part(step)
@@ -184,6 +223,7 @@ func (f *flow) literal(n node, t taint) (sorted bool) {
 		literal = literal.Parent()
 	}
 	if name := typeName(f.typeOf(literal)); name != nil && isTelemetryPackage(name.Pkg()) {
+		f.logged = true
 		return false
 	}
 	if n.ParentEdgeKind() == edge.KeyValueExpr_Key || f.fieldOf(n) == nil {
@@ -233,7 +273,9 @@ func (f *flow) controlled(statement node, what string) {
 			f.store(target, taint{aspect: content}, statement.Node().End())
 		}
 	default:
-		if !f.onlyReports(statement, 0) {
+		if f.onlyReports(statement, 0) {
+			f.logged = true
+		} else {
 			f.arrive(statement, what)
 		}
 	}

@@ -70,6 +70,9 @@ func (p *program) returnedSources(foreign map[string]source) map[string]source {
 		if !ok || s.cause.does != clock.does && s.cause.does != randomness.does {
 			continue
 		}
+		if v := p.variable(s.at); v != nil && v.IsField() && effect.IsData(v.Type()) {
+			continue // the value is the caller's, who may have parsed it
+		}
 		for _, exit := range p.follow(s, toRoots).exits {
 			name := qualified(exit.from.object)
 			if _, known := returned[name]; !known {

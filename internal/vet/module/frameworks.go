@@ -80,8 +80,8 @@ var frameworks = []framework{
 	},
 	{
 		// The documentation of package workflow in Temporal, Cadence and go-workflows. Its Context is
-		// an alias for a type of an internal package.
-		path:    regexp.MustCompile(`^(go\.temporal\.io/(sdk|temporal)|go\.uber\.org/cadence|github\.com/cschleiden/go-workflows)/(workflow|internal|internal/sync)$`),
+		// an alias for a type of an internal package, which differs between versions.
+		path:    regexp.MustCompile(`^(go\.temporal\.io/(sdk|temporal)|go\.uber\.org/cadence|github\.com/cschleiden/go-workflows)/(workflow|internal(/.*)?)$`),
 		context: "Context",
 		ordered: []string{"Context", "Selector"},
 		exempt: []string{

@@ -169,8 +169,8 @@ func (p *program) sendsOn(launch node, v *types.Var) bool {
 func (p *program) choice(statement node) *flow {
 	f := p.newFlow(statement)
 	if cases := statement.Node().(*ast.SelectStmt).Body; len(cases.List) > 1 {
-		f.subject = "its cases"
-		f.controlled(statement.Child(cases), "do different things")
+		f.subject = "the choice"
+		f.controlled(statement.Child(cases), "decides a branch")
 	}
 	return f
 }

@@ -30,6 +30,12 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 			f, m = p.newFlow(n), p.operands(n)[0]
 			f.keys, f.subject = mapKeys{of: mapType(p.typeOf(m))}, subjects[order.List]
 			f.expression(n, taint{aspect: sequence})
+		case qualified(p.callee(n)) == "encoding/gob.Encoder.Encode":
+			f, m = p.newFlow(n), p.operands(n)[1]
+			if f.inRoot && holdsMap(p.typeOf(m)) {
+				f.subject = "it"
+				f.arrive(n, "is encoded by package gob, which does not sort keys")
+			}
 		case qualified(p.callee(n)) == "sync.Map.Range":
 			f, m = p.newFlow(n), p.operands(n)[0]
 			callback := origins{program: p, seen: map[node]bool{}}
@@ -68,37 +74,57 @@ func mapType(t types.Type) *types.Map {
 	return nil
 }
 
+// holdsMap reports whether t is a map, or a struct with one in an exported field.
+func holdsMap(t types.Type) bool {
+	if fields, ok := pointee(t).Underlying().(*types.Struct); ok {
+		return slices.ContainsFunc(slices.Collect(fields.Fields()), func(field *types.Var) bool {
+			return field.Exported() && mapType(field.Type()) != nil
+		})
+	}
+	return mapType(pointee(t)) != nil
+}
+
 // ranged follows a value into a loop that ranges over it.
 func (f *flow) ranged(loop node, t taint) (sorted bool) {
 	x := loop.Node().(*ast.RangeStmt)
-	var variables []node
-	for child := range loop.Children() {
-		if kind := child.ParentEdgeKind(); kind == edge.RangeStmt_Key || kind == edge.RangeStmt_Value {
-			variables = append(variables, child)
-		}
-	}
 	if t == (taint{aspect: content}) && effect.IsIntegral(f.info(loop).TypeOf(x.X)) {
 		f.controlled(loop.Child(x.Body), "decides how often a loop runs")
 	}
-	if len(variables) == 0 {
+	if x.Key == nil {
 		return false
 	}
-	item := f.variable(variables[len(variables)-1])
+	position, item := f.rangeVariables(loop)
 	if !t.isUnordered() {
 		t, differs := t.part(element)
+		if item == nil && t == (taint{aspect: content}) && mapType(f.info(loop).TypeOf(x.X)) != nil {
+			item = position // the keys of a map count as its elements
+		}
 		return differs && item != nil && f.later(item, loop, t, x.Body.Pos())
 	}
 	body := order.Body{Over: x.X}
-	if _, iterator := f.info(loop).TypeOf(x.X).Underlying().(*types.Signature); iterator {
-		item = f.variable(variables[0])
-	} else if position := f.variable(variables[0]); position != nil {
+	if position != nil {
 		body.Position = position
 	}
-	if item != nil && body.Position != item {
+	if item != nil {
 		body.Key = item
 	}
 	f.loop(loop, body)
 	return false
+}
+
+// rangeVariables returns the variables of a range loop for the index or key, and for the element.
+// Either may be nil.
+func (p *program) rangeVariables(loop node) (position, item *types.Var) {
+	x := loop.Node().(*ast.RangeStmt)
+	position = p.variable(loop.Child(x.Key))
+	switch p.typeOf(loop.Child(x.X)).Underlying().(type) {
+	case *types.Signature, *types.Chan:
+		return nil, position
+	}
+	if x.Value != nil {
+		item = p.variable(loop.Child(x.Value))
+	}
+	return position, item
 }
 
 // indexed follows a value into n, which is one of its elements.
@@ -202,17 +228,11 @@ var subjects = map[order.Kind]string{
 
 // trace follows one way in which an order outlives scope, which is a loop or a repeated function.
 func (f *flow) trace(scope node, trace order.Seen) {
-	if f.sink != nil {
-		return
+	subject := f.subject // later loops only pass on what the first one has made
+	if subject == "" || subject == subjects[order.Call] {
+		subject = subjects[trace.Kind]
 	}
-	outer := f.subject
-	if outer == "" || outer == subjects[order.Call] {
-		f.subject = subjects[trace.Kind] // later loops only pass on what the first one has made
-	}
-	f.traceKind(scope, trace)
-	if f.sink == nil {
-		f.subject = outer
-	}
+	f.about(subject, func() { f.traceKind(scope, trace) })
 }
 
 func (f *flow) traceKind(scope node, trace order.Seen) {
@@ -244,7 +264,8 @@ func (f *flow) traceKind(scope node, trace order.Seen) {
 			f.arrive(n, "is left in "+written(n))
 		}
 	case order.Partial:
-		if f.inRoot {
+		// Outside of a root, it is usually meant that any entries will do, as in a cache's eviction.
+		if _, isList := f.typeOf(n).Underlying().(*types.Slice); isList || f.inRoot {
 			f.store(n, taint{aspect: content}, end)
 		}
 	case order.Call:
@@ -306,12 +327,12 @@ func (p *program) yields(fn *function, call node) bool {
 
 // iterator follows a function that yields values in the order, as if it were a list of them.
 func (f *flow) iterator(fn *function) {
-	f.subject = subjects[order.List]
+	values := f.asValue[fn.object]
 	if fn.object == nil {
-		f.expression(fn.syntax, taint{aspect: sequence})
+		values = []node{fn.syntax}
 	}
-	for _, value := range f.asValue[fn.object] {
-		f.expression(value, taint{aspect: sequence})
+	for _, value := range values {
+		f.about("the unsorted sequence", func() { f.expression(value, taint{aspect: sequence}) })
 	}
 }
 

@@ -19,6 +19,7 @@ func (f *flow) operand(call node, i int, t taint) (sorted bool) {
 	case f.isConversion(call), f.reverses(call):
 		return f.expression(call, t)
 	case f.isTelemetry(call):
+		f.logged = true
 		return false
 	case len(f.callees(call)) == 0:
 		f.unknown(call, t)
@@ -80,6 +81,9 @@ func (f *flow) external(call node, fn *types.Func, i int, t taint) (sorted bool)
 	if t.aspect == sequence && sorts(fn) {
 		return f.sort(call, fn, t)
 	}
+	if _, inPlace := effect.Sorts(fn); inPlace && !hasValue(fn) {
+		return false
+	}
 	if destination, ok := filledOperand(fn); ok && destination != i && destination < len(operands) {
 		f.storeThrough(operands[destination], taint{aspect: content}, call.Node().End())
 		return false
@@ -88,7 +92,9 @@ func (f *flow) external(call node, fn *types.Func, i int, t taint) (sorted bool)
 	isReceiver := i == 0 && fn.Signature().Recv() != nil
 	writes, ordered := effect.OrderEffect(fn)
 	switch {
-	case t.isUnordered() && ignoresOrder(fn), effect.SetsDeadline(fn), isPrint(fn) && f.inRoot:
+	case t.isUnordered() && ignoresOrder(fn):
+	case effect.SetsDeadline(fn), delays(fn), isPrint(fn) && f.inRoot:
+		f.logged = true
 	case ordered && standard && writes.Global():
 		f.arrive(call, "is passed to "+effect.Name(fn))
 	case ordered && standard && writes.Arg() != i && writes.Arg() < len(operands):
@@ -162,6 +168,11 @@ func filledOperand(fn *types.Func) (index int, ok bool) {
 // ignoresOrder reports whether the result of fn is the same for every order of a list.
 func ignoresOrder(fn *types.Func) bool {
 	return slices.Contains([]string{"Contains", "ContainsFunc", "Max", "Min"}, fn.Name())
+}
+
+// delays reports whether fn takes a duration only to wait for it.
+func delays(fn *types.Func) bool {
+	return qualified(fn) == "time.Sleep" || qualified(fn) == "time.AfterFunc"
 }
 
 func hashes(fn *types.Func) bool {

@@ -11,39 +11,52 @@ import (
 // setUpFrom returns n as a source if it reads a variable that is set from one outside of the roots,
 // as in var host, _ = os.Hostname().
 func (p *program) setUpFrom(n node, v *types.Var, foreign map[string]source) (source, bool) {
-	if !p.isSetting(n, v) {
+	origin := p.originOf(n, v)
+	if origin == fromInput {
 		return source{}, false
 	}
-	for _, value := range p.values[v] {
-		setter := p.enclosing(value)
-		if setter != nil && setter.root != nil {
-			continue // reported there
-		}
-		for _, part := range p.partsOf(value, v.Type()) {
-			s, ok := p.sourceIn(part, foreign)
-			if ok && p.enclosing(part) == setter && !p.isHidden(part, part.Node(), s.cause.analyzer) {
-				chain := slices.Concat([]string{v.Name()}, s.chain)
-				return source{at: n, cause: s.cause.indirect(), chain: chain}, true
-			}
+	for _, part := range p.partsOf(v) {
+		s, ok := p.sourceIn(part, foreign)
+		counts := ok && (origin == fromSetup || s.cause == environment)
+		if counts && !p.isHidden(part, part.Node(), s.cause.analyzer) {
+			chain := slices.Concat([]string{v.Name()}, s.chain)
+			return source{at: n, cause: s.cause.indirect(), chain: chain}, true
 		}
 	}
 	return source{}, false
 }
 
-// isSetting reports whether the variable that n reads is set up by each process for itself. Other
-// fields usually come from the input, in which a leader has put its own time and IDs.
-func (p *program) isSetting(n node, v *types.Var) bool {
+// An origin says where the value of a variable that a root reads usually comes from.
+type origin int
+
+const (
+	fromInput  origin = iota // in which a leader has put its own time and IDs
+	fromSetup                // which each process does for itself
+	fromEither               // such as an exported field of a configuration, or of a stored command
+)
+
+func (p *program) originOf(n node, v *types.Var) origin {
+	const deepest = 3 // fields between the root's receiver and a setting
 	if isGlobal(v) || v.IsField() && isGenerator(v.Type()) {
-		return true
+		return fromSetup
 	}
-	receiver := p.enclosing(n).root.signature.Recv()
-	if !v.IsField() || isIdent(n) || receiver == nil {
-		return false
+	if !v.IsField() || isIdent(n) {
+		return fromInput
 	}
-	// No decoder of the input fills an unexported field.
-	const deepest = 3 // fields between the root's receiver and the struct
-	owner := typeName(p.typeOf(first(n)))
-	return holds(receiver.Type(), owner, 0) || !v.Exported() && holds(receiver.Type(), owner, deepest)
+	if base := p.variable(first(n)); base != nil && isGlobal(base) {
+		return fromSetup
+	}
+	root := p.enclosing(n).root.signature
+	receiver, owner := root.Recv(), typeName(p.typeOf(first(n)))
+	switch {
+	case receiver == nil || !holds(receiver.Type(), owner, deepest):
+		return fromInput
+	case v.Exported() && typeName(receiver.Type()) != owner:
+		return fromEither
+	case v.Exported() && root.Params().Len() == 0:
+		return fromEither // the receiver is the only input, as in ValidateBasic
+	}
+	return fromSetup
 }
 
 // holds reports whether t is the type part, or has it in a field at most depth levels down.
@@ -63,16 +76,52 @@ func holds(t types.Type, part *types.TypeName, depth int) bool {
 	return false
 }
 
-// partsOf returns the expressions in value that decide what a variable of type t yields. A client
-// or a counter does not pass on the time at which it was made.
-func (p *program) partsOf(value node, t types.Type) []node {
+// partsOf returns the expressions outside of the roots that decide what v yields. A client or a
+// counter does not pass on the time at which it was made.
+func (p *program) partsOf(v *types.Var) []node {
+	values := slices.DeleteFunc(slices.Clone(p.values[v]), func(value node) bool {
+		setter := p.enclosing(value)
+		return setter != nil && setter.root != nil // reported there
+	})
 	switch {
-	case effect.IsData(t), isGenerator(t):
-		return slices.Collect(value.Preorder((*ast.CallExpr)(nil), (*ast.SelectorExpr)(nil)))
-	case types.IsInterface(t):
-		return []node{value}
+	case effect.IsData(v.Type()), isGenerator(v.Type()):
+		return p.ingredients(values)
+	case types.IsInterface(v.Type()):
+		return values
 	}
 	return nil
+}
+
+// ingredients returns the calls and selectors from which values are computed, also through local
+// variables and parameters that hold a number or a string.
+func (p *program) ingredients(values []node) []node {
+	var parts []node
+	seen := map[*types.Var]bool{}
+	visit := func(n node) bool {
+		switch n.Node().(type) {
+		case *ast.FuncLit:
+			return false
+		case *ast.CompositeLit:
+			_, isStruct := pointee(p.typeOf(n)).Underlying().(*types.Struct)
+			return !isStruct // its fields are variables of their own
+		case *ast.CallExpr:
+			parts = append(parts, n)
+			return written(first(n)) != "len"
+		case *ast.SelectorExpr:
+			parts = append(parts, n)
+		case *ast.Ident:
+			v := p.variable(n)
+			if _, isBasic := p.typeOf(n).Underlying().(*types.Basic); isBasic && v != nil && !v.IsField() && !seen[v] {
+				seen[v] = true
+				values = slices.Concat(values, p.values[v], p.arguments(v))
+			}
+		}
+		return true
+	}
+	for i := 0; i < len(values); i++ {
+		values[i].Inspect(nil, visit)
+	}
+	return parts
 }
 
 // sourceIn returns the source that a call or a selector is, such as time.Now() or rand.Reader.

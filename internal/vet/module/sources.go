@@ -95,11 +95,12 @@ func primitive(object types.Object) (cause, bool) {
 
 // primitiveCall is like [primitive], but also knows functions that differ only for some operands.
 func (p *program) primitiveCall(call node, fn *types.Func) (cause, bool) {
+	const deepest = 3 // variables between the making of a time and its use
 	operands := p.operands(call)
 	switch name := qualified(fn); {
 	case strings.HasPrefix(name, "fmt.") && slices.ContainsFunc(operands, p.hasPointerVerb):
 		return address, true
-	case showsZone.MatchString(name) && len(operands) > 0 && p.isLocalTime(operands[0]):
+	case showsZone.MatchString(name) && len(operands) > 0 && p.isLocalTime(operands[0], deepest):
 		return timeZone, true
 	}
 	return primitive(fn)
@@ -114,13 +115,23 @@ func (p *program) hasPointerVerb(n node) bool {
 // showsZone matches the methods of a time whose results depend on its location.
 var showsZone = regexp.MustCompile(`^time\.Time\.(AddDate|Clock|Date|Day|Format|Hour|Month|String|Weekday|Year|YearDay)$`)
 
-// isLocalTime reports whether n is a call such as time.Unix, or a local variable that is set only by one.
-func (p *program) isLocalTime(n node) bool {
-	if v := p.variable(n); v != nil && v.Kind() == types.LocalVar && len(p.values[v]) == 1 {
-		n = p.values[v][0]
+// isLocalTime reports whether n holds the result of a call such as time.Unix. It looks through at
+// most depth variables, each of which is set only once.
+func (p *program) isLocalTime(n node, depth int) bool {
+	if _, isCall := n.Node().(*ast.CallExpr); isCall {
+		return strings.HasPrefix(qualified(p.callee(n)), "time.Unix")
 	}
-	_, isCall := n.Node().(*ast.CallExpr)
-	return isCall && strings.HasPrefix(qualified(p.callee(n)), "time.Unix")
+	v := p.variable(n)
+	if v == nil || v.IsField() || depth == 0 {
+		return false
+	}
+	if isParameter(v) && len(p.values[v]) == 0 {
+		return slices.ContainsFunc(p.arguments(v), func(argument node) bool {
+			caller := p.enclosing(argument)
+			return caller != nil && caller.root != nil && p.isLocalTime(argument, depth-1)
+		})
+	}
+	return !isParameter(v) && len(p.values[v]) == 1 && p.isLocalTime(p.values[v][0], depth-1)
 }
 
 // sourceAt returns the source that n is, if any. Foreign holds the functions of other modules that

@@ -143,6 +143,9 @@ func (f *flow) shared(v *types.Var, target node, t taint) {
 	if f.goal == toRoots {
 		return
 	}
+	if f.kept == nil && f.inRoot && t.aspect == content {
+		f.kept = &sink{at: target, what: "is stored in " + written(target)}
+	}
 	frames := f.frames
 	f.frames = nil
 	for _, reader := range order {
@@ -252,6 +255,7 @@ func (f *flow) write(call, destination node) {
 	case name != nil && (qualified(name) == "strings.Builder" || qualified(name) == "bytes.Buffer"):
 		f.storeThrough(destination, taint{aspect: content}, call.Node().End())
 	case f.inRoot && qualified(f.object(destination)) == "os.Stdout":
+		f.logged = true
 	default:
 		f.arrive(call, "is written to "+written(destination)+" by "+effect.Name(f.callee(call)))
 	}

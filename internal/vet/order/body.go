@@ -35,7 +35,6 @@ type loopBody struct {
 	appends  []target // outer slices that the loop fills
 	partial  []write  // changes that are incomplete when the loop stops early
 	exits    []exit
-	branches []*ast.IfStmt
 	counters []types.Object        // outer integers that the loop counts with
 	aliases  map[types.Object]bool // loop variables that stand for outer memory
 	inlined  map[*ast.FuncLit]bool
@@ -55,6 +54,7 @@ type write struct {
 type exit struct {
 	pos   token.Pos
 	block ast.Node
+	conds []ast.Expr
 	kind  Kind // Partial or Interrupted
 }
 
@@ -234,7 +234,6 @@ func (b *loopBody) stmt(s ast.Stmt, p place) {
 	case *ast.IfStmt:
 		b.stmt(s.Init, p)
 		b.expr(s.Cond, p)
-		b.branches = append(b.branches, s)
 		then := p
 		then.conds = append(p.conds[:len(p.conds):len(p.conds)], s.Cond)
 		then.block = s.Body
@@ -284,6 +283,9 @@ func (b *loopBody) stmt(s ast.Stmt, p place) {
 		}
 	case *ast.SendStmt:
 		b.expr(s.Value, p)
+		if b.tracing() && !b.outer(s.Chan) {
+			break // each receiver gets its own values, whatever the order
+		}
 		if b.dep(s) && !b.inside(effect.Root(b.info, s.Chan)) || b.perEntry(s.Chan) {
 			b.see(s.Arrow, "it sends on "+types.ExprString(s.Chan), "")
 		} else if obj := effect.Root(b.info, s.Chan); b.inside(obj) {
@@ -386,7 +388,7 @@ func (b *loopBody) branch(s *ast.BranchStmt, p place) {
 	default:
 		return
 	}
-	b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, kind: Partial})
+	b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, conds: p.conds, kind: Partial})
 }
 
 // labelInside reports whether a label's statement lies within the loop.
@@ -417,7 +419,7 @@ func (b *loopBody) ret(s *ast.ReturnStmt, p place) {
 				return
 			}
 		}
-		b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, kind: Partial})
+		b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, conds: p.conds, kind: Partial})
 		return
 	}
 	for _, x := range s.Results {
@@ -433,7 +435,7 @@ func (b *loopBody) ret(s *ast.ReturnStmt, p place) {
 		return
 	}
 	// Named results are found where they are assigned.
-	b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, kind: Interrupted})
+	b.exits = append(b.exits, exit{pos: s.Pos(), block: p.block, conds: p.conds, kind: Interrupted})
 }
 
 func short(x ast.Expr) string {
@@ -448,7 +450,7 @@ func short(x ast.Expr) string {
 func (b *loopBody) early() {
 	for _, w := range b.partial {
 		for _, e := range b.exits {
-			if w.block != e.block {
+			if w.block != e.block || b.tracing() && !b.looksUp(e.conds) {
 				const what = "it stops early, with the changes of whichever entries came before"
 				b.seen = append(b.seen, Seen{Pos: e.pos, What: what, Kind: e.kind, Expr: w.expr})
 			}

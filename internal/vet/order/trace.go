@@ -129,19 +129,36 @@ func Operands(info *types.Info, call *ast.CallExpr) []ast.Expr {
 // rationed notes the changes that depend on a running total, as in if amount <= budget. Which
 // entries get a share depends on which came before.
 func (b *loopBody) rationed() {
-	for _, branch := range b.branches {
-		readsTotal := slices.ContainsFunc(b.counters, func(total types.Object) bool { return b.mentions(branch.Cond, total) })
-		end := branch.End()
-		if continues(branch.Body) {
-			end = b.body.End()
-		} else if leaves(branch.Body) {
-			continue // judged as an exit
-		}
+	for n := range ast.Preorder(b.body) {
+		end := b.influenceOfTotal(n)
 		for _, change := range b.partial {
-			controlled := branch.Pos() < change.expr.Pos() && change.expr.Pos() < end
-			b.carryIf(readsTotal && controlled, Partial, change.expr, "a running total decides which entries count")
+			influenced := n.Pos() < change.expr.Pos() && change.expr.Pos() < end
+			b.carryIf(influenced, Partial, change.expr, "a running total decides which entries count")
 		}
 	}
+}
+
+// influenceOfTotal returns the end of the code that depends on n, if n reads a running total.
+func (b *loopBody) influenceOfTotal(n ast.Node) token.Pos {
+	readsTotal := func(x ast.Expr) bool {
+		return slices.ContainsFunc(b.counters, func(total types.Object) bool { return b.mentions(x, total) })
+	}
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		name, isName := n.Lhs[0].(*ast.Ident)
+		if isName && b.inside(b.info.ObjectOf(name)) && slices.ContainsFunc(n.Rhs, readsTotal) {
+			return b.body.End()
+		}
+	case *ast.IfStmt:
+		switch {
+		case !readsTotal(n.Cond):
+		case continues(n.Body):
+			return b.body.End()
+		case !leaves(n.Body): // which is judged as an exit
+			return n.End()
+		}
+	}
+	return token.NoPos
 }
 
 func continues(block *ast.BlockStmt) bool {

@@ -7,7 +7,7 @@ import (
 )
 
 // MisplacedMark is the message for a //dst:deterministic directive that marks nothing.
-const MisplacedMark = "//dst:deterministic marks nothing here: write it exactly so, directly above a function, a type or the package clause"
+const MisplacedMark = "this directive marks nothing here: write exactly //dst:deterministic, directly above a function, a type or the package clause"
 
 // resemblesMark matches the directive, also with a space before it or a typing error at its end.
 var resemblesMark = regexp.MustCompile(`^//\s*(?i:dst:\s*det)`)
