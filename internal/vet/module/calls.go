@@ -42,7 +42,7 @@ func (p *program) resolveCalls() {
 }
 
 func (p *program) connect(call node, targets []*function) {
-	p.targets[call.Node().(*ast.CallExpr)] = targets
+	p.targets[call] = targets
 	for _, f := range targets {
 		if f.body != nil {
 			f.callers = append(f.callers, call)
@@ -56,7 +56,7 @@ func (p *program) callee(call node) types.Object {
 }
 
 // callees returns the functions that a call may call.
-func (p *program) callees(call node) []*function { return p.targets[call.Node().(*ast.CallExpr)] }
+func (p *program) callees(call node) []*function { return p.targets[call] }
 
 // isDynamic reports whether a call goes through an interface or a function value.
 func (p *program) isDynamic(call node) bool {
@@ -164,7 +164,7 @@ func (o *origins) expression(n node) {
 	o.seen[n] = true
 	switch x := n.Node().(type) {
 	case *ast.FuncLit:
-		o.add(o.bySyntax[x])
+		o.add(o.bySyntax[n])
 	case *ast.Ident, *ast.SelectorExpr:
 		if fn, ok := o.object(n).(*types.Func); ok {
 			o.add(o.dispatch(fn)...)

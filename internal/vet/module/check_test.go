@@ -35,7 +35,7 @@ func TestCheck(t *testing.T) {
 	}
 	t.Setenv("GOWORK", "off")
 	t.Setenv("GOFLAGS", "")
-	result, err := Check(Request{Dir: dir, Modules: []string{"./..."}, Selected: selected})
+	result, err := Check(Request{Dir: dir, Modules: []string{"./..."}, Selected: selected, Tests: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,8 @@ import (
 	"github.com/dstkit/dst/internal/vet/report"
 )
 
-// A node is a place in the syntax of a program.
+// A node is a place in the syntax of a program. Unlike an [ast.Node], it belongs to one package: the
+// copy of a package that is loaded with its tests shares the syntax of the original.
 type node = inspector.Cursor
 
 // A program is a set of packages with syntax, indexed for following calls and values.
@@ -24,14 +25,14 @@ type program struct {
 	files     []node
 	functions []*function // those with a body, in the order of the source
 
-	bySyntax map[ast.Node]*function
+	bySyntax map[node]*function
 	byObject map[*types.Func]*function
 	declared map[*types.Var]node
 	uses     map[*types.Var][]node  // names and selectors, in the order of the source
 	values   map[*types.Var][]node  // expressions that are assigned to a variable or its elements
 	asValue  map[*types.Func][]node // names and selectors of a function that do not call it
 
-	targets map[*ast.CallExpr][]*function
+	targets map[node][]*function
 	methods map[string][]types.Type // pointers to the program's types, by the names of their methods
 	dynamic map[*types.Func][]*function
 
@@ -60,13 +61,13 @@ func newProgram(pkgs []*packages.Package) *program {
 	p := &program{
 		packages: map[*inspector.Inspector]*packages.Package{},
 		own:      map[*types.Package]bool{},
-		bySyntax: map[ast.Node]*function{},
+		bySyntax: map[node]*function{},
 		byObject: map[*types.Func]*function{},
 		declared: map[*types.Var]node{},
 		uses:     map[*types.Var][]node{},
 		values:   map[*types.Var][]node{},
 		asValue:  map[*types.Func][]node{},
-		targets:  map[*ast.CallExpr][]*function{},
+		targets:  map[node][]*function{},
 		methods:  map[string][]types.Type{},
 		dynamic:  map[*types.Func][]*function{},
 
@@ -127,7 +128,7 @@ func (p *program) indexUse(name node, object types.Object) {
 
 func (p *program) add(f *function) {
 	p.functions = append(p.functions, f)
-	p.bySyntax[f.syntax.Node()] = f
+	p.bySyntax[f.syntax] = f
 }
 
 // namesField reports whether n is the key of a field in a struct literal.
@@ -213,7 +214,7 @@ func (p *program) typeOf(n node) types.Type {
 func (p *program) enclosing(n node) *function {
 	for outer := range n.Enclosing((*ast.FuncDecl)(nil), (*ast.FuncLit)(nil)) {
 		if outer != n {
-			return p.bySyntax[outer.Node()]
+			return p.bySyntax[outer]
 		}
 	}
 	return nil
@@ -264,7 +265,7 @@ func (p *program) parameters(f *function, call node) []*types.Var {
 // name returns how messages call the function that contains n. A literal has no name of its own.
 func (p *program) name(n node) string {
 	for outer := range n.Enclosing((*ast.FuncDecl)(nil), (*ast.ValueSpec)(nil)) {
-		if f := p.bySyntax[outer.Node()]; f != nil {
+		if f := p.bySyntax[outer]; f != nil {
 			return effect.Key(f.object)
 		}
 		if spec, ok := outer.Node().(*ast.ValueSpec); ok && outer.Parent().ParentEdgeKind() == edge.File_Decls {

@@ -83,12 +83,12 @@ func (p *program) marked() []*function {
 		for _, mark := range marks {
 			switch mark := mark.(type) {
 			case *ast.FuncDecl:
-				found = append(found, p.bySyntax[mark])
+				found = append(found, p.bySyntax[file.Child(mark)])
 			case *ast.TypeSpec:
 				found = append(found, p.methodsOf(p.info(file).Defs[mark.Name].Type())...)
 			case *ast.File:
 				for declaration := range file.Inspector().Root().Preorder((*ast.FuncDecl)(nil)) {
-					found = append(found, p.bySyntax[declaration.Node()])
+					found = append(found, p.bySyntax[declaration])
 				}
 			}
 		}
@@ -202,7 +202,7 @@ func (p *program) leadsTo(n node) []*function {
 	if p.isDetached(n) {
 		return nil // the goroutine itself is the finding
 	}
-	switch x := n.Node().(type) {
+	switch n.Node().(type) {
 	case *ast.CallExpr:
 		callback := p.holder(first(n))
 		if callback != nil && isParameter(callback) || p.isTelemetry(n) {
@@ -215,7 +215,7 @@ func (p *program) leadsTo(n node) []*function {
 		return p.callees(n)
 	case *ast.FuncLit:
 		if !p.goesToTelemetry(n) {
-			return []*function{p.bySyntax[x]}
+			return []*function{p.bySyntax[n]}
 		}
 	case *ast.Ident:
 		passed := whole(n).ParentEdgeKind() == edge.CallExpr_Args
