@@ -158,7 +158,8 @@ type origins struct {
 }
 
 func (o *origins) expression(n node) {
-	if o.seen[n] {
+	_, isEntry := n.Node().(*ast.KeyValueExpr)
+	if o.seen[n] || !isEntry && !holdsFunction(o.typeOf(n), 0) {
 		return
 	}
 	o.seen[n] = true
@@ -182,6 +183,24 @@ func (o *origins) expression(n node) {
 	case *ast.CallExpr:
 		o.results(n)
 	}
+}
+
+// holdsFunction reports whether t is a function or a table of them. A struct is none, since each of
+// its fields is searched as a variable of its own.
+func holdsFunction(t types.Type, depth int) bool {
+	const deepest = 4 // tables in tables, which ends a recursive type
+	if _, isParameter := t.(*types.TypeParam); isParameter {
+		return true
+	}
+	switch t := t.Underlying().(type) {
+	case *types.Signature:
+		return true
+	case *types.Tuple:
+		return t.Len() > 0 && holdsFunction(t.At(0).Type(), depth)
+	case interface{ Elem() types.Type }:
+		return depth < deepest && holdsFunction(t.Elem(), depth+1)
+	}
+	return false
 }
 
 func (o *origins) add(functions ...*function) {

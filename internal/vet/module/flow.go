@@ -332,6 +332,10 @@ func (f *flow) returned(n node, i int, t taint) {
 	if isError(from.signature.Results().At(i).Type()) || describesItself(from) {
 		return
 	}
+	if f.goesToTelemetry(from.syntax) {
+		f.logged = true
+		return
+	}
 	if call, ok := f.enteredBy(from); ok {
 		f.outside(func() { f.result(call, i, t) })
 		return

@@ -217,7 +217,7 @@ func stack(n node) []ast.Node {
 // subjects says what carries the order, for a message.
 var subjects = map[order.Kind]string{
 	order.Effect:      "for each entry,",
-	order.Partial:     "what is done for the first entries",
+	order.Partial:     "the choice of entries",
 	order.Interrupted: "what is done before the return",
 	order.List:        "the unsorted list",
 	order.Fold:        "the value that it builds",
@@ -290,7 +290,9 @@ func (f *flow) fold(target node, after token.Pos) {
 
 // repeated follows the order into a call that is made once for each entry.
 func (f *flow) repeated(call node, roles []order.Role) {
-	if f.isTelemetry(call) || !slices.ContainsFunc(roles, func(r order.Role) bool { return r != order.Shared }) {
+	passesEntry := slices.ContainsFunc(roles, func(r order.Role) bool { return r != order.Shared })
+	callsValue := f.inRoot && f.holder(first(call)) != nil // which may be the entry itself
+	if f.isTelemetry(call) || !passesEntry && !callsValue {
 		return
 	}
 	if iterator := f.enclosing(call); iterator != nil && f.yields(iterator, call) {

@@ -153,7 +153,7 @@ func (f *flow) derived(call node, t taint) taint {
 // filledOperand returns the index of the operand that a function fills from its other operands.
 func filledOperand(fn *types.Func) (index int, ok bool) {
 	switch name := qualified(fn); {
-	case name == "encoding/hex.Encode":
+	case name == "encoding/hex.Encode", strings.HasPrefix(name, "sync/atomic.") && strings.HasPrefix(fn.Name(), "Store"):
 		return 0, true
 	case name == "io.ReadFull", name == "io.ReadAtLeast", name == "io.Reader.Read", name == "math/rand.Rand.Read",
 		name == "encoding/json.Unmarshal", name == "encoding/base64.Encoding.Encode",
@@ -191,3 +191,8 @@ func isString(t types.Type) bool {
 }
 
 func isBoolean(t types.Type) bool { return types.Identical(t, types.Typ[types.Bool]) }
+
+func isBasic(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Basic)
+	return ok
+}

@@ -19,11 +19,18 @@ func (p *program) setUpFrom(n node, v *types.Var, foreign map[string]source) (so
 		s, ok := p.sourceIn(part, foreign)
 		counts := ok && (origin == fromSetup || s.cause == environment)
 		if counts && !p.isHidden(part, part.Node(), s.cause.analyzer) {
-			chain := slices.Concat([]string{v.Name()}, s.chain)
+			chain := slices.Concat([]string{describeVariable(v)}, s.chain)
 			return source{at: n, cause: s.cause.indirect(), chain: chain}, true
 		}
 	}
 	return source{}, false
+}
+
+func describeVariable(v *types.Var) string {
+	if v.IsField() {
+		return "field " + v.Name()
+	}
+	return "var " + v.Name()
 }
 
 // An origin says where the value of a variable that a root reads usually comes from.
@@ -92,11 +99,11 @@ func (p *program) partsOf(v *types.Var) []node {
 	return nil
 }
 
-// ingredients returns the calls and selectors from which values are computed, also through local
-// variables and parameters that hold a number or a string.
+// ingredients returns the calls and selectors from which values are computed, also through
+// variables, parameters and results that hold a number or a string.
 func (p *program) ingredients(values []node) []node {
 	var parts []node
-	seen := map[*types.Var]bool{}
+	seen, entered := map[*types.Var]bool{}, map[*function]bool{}
 	visit := func(n node) bool {
 		switch n.Node().(type) {
 		case *ast.FuncLit:
@@ -106,12 +113,16 @@ func (p *program) ingredients(values []node) []node {
 			return !isStruct // its fields are variables of their own
 		case *ast.CallExpr:
 			parts = append(parts, n)
+			if callees := p.callees(n); len(callees) == 1 && !entered[callees[0]] && returnsBasic(callees[0]) {
+				entered[callees[0]] = true
+				values = append(values, callees[0].results()...)
+			}
 			return written(first(n)) != "len"
 		case *ast.SelectorExpr:
 			parts = append(parts, n)
 		case *ast.Ident:
 			v := p.variable(n)
-			if _, isBasic := p.typeOf(n).Underlying().(*types.Basic); isBasic && v != nil && !v.IsField() && !seen[v] {
+			if v != nil && isBasic(v.Type()) && !v.IsField() && !seen[v] {
 				seen[v] = true
 				values = slices.Concat(values, p.values[v], p.arguments(v))
 			}
@@ -122,6 +133,11 @@ func (p *program) ingredients(values []node) []node {
 		values[i].Inspect(nil, visit)
 	}
 	return parts
+}
+
+func returnsBasic(f *function) bool {
+	results := f.signature.Results()
+	return results.Len() > 0 && isBasic(results.At(0).Type())
 }
 
 // sourceIn returns the source that a call or a selector is, such as time.Now() or rand.Reader.

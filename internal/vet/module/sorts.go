@@ -170,8 +170,6 @@ func (k mapKeys) mayBe(t types.Type) bool {
 	if k.of == nil || isString(t) || types.Identical(t.Underlying(), k.of.Key().Underlying()) {
 		return true
 	}
-	_, isBasic := t.Underlying().(*types.Basic)
 	isTime := typeName(t) != nil && qualified(typeName(t)) == "time.Time"
-	_, keyIsBasic := k.of.Key().Underlying().(*types.Basic)
-	return !keyIsBasic || !isBasic && !isTime
+	return !isBasic(k.of.Key()) || !isBasic(t) && !isTime
 }

@@ -16,6 +16,7 @@ func (f *flow) store(target node, t taint, after token.Pos) {
 	v := f.variable(target)
 	switch {
 	case f.sink != nil || isError(f.typeOf(target)) || written(target) == "_":
+	case t.isUnordered() && qualified(f.object(target)) == "os/exec.Env": // a set of variables
 	case v != nil && isIdent(target) && !isGlobal(v):
 		f.later(v, target, t, after)
 	case f.isField(target):

@@ -306,6 +306,9 @@ func (b *loopBody) stmt(s ast.Stmt, p place) {
 		b.expr(s.X, p)
 	case *ast.IncDecStmt:
 		b.count(s.X)
+		if b.tracing() && b.perEntry(s.X) {
+			b.partial = append(b.partial, write{s.X, p.block})
+		}
 	case *ast.AssignStmt:
 		b.assign(s, p)
 	case *ast.DeclStmt:
