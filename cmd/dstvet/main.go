@@ -226,6 +226,9 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "dstvet: %s\n", e)
 		code = max(code, exitError)
 	}
+	if code == exitError {
+		warnOfNewerGo(dir, stderr)
+	}
 	if q.baseline != "" {
 		if err := q.applyBaseline(found, selected, code == 0, stderr); err != nil {
 			fmt.Fprintf(stderr, "dstvet: %v\n", err)

@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	goversion "go/version"
+	"io"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -90,4 +93,15 @@ func vetFlag(arg string) bool {
 
 func isAnalyzer(name string) bool {
 	return slices.ContainsFunc(withRetired(passes.All()), func(a *analysis.Analyzer) bool { return a.Name == name })
+}
+
+// warnOfNewerGo explains a failure if dstvet's type checker is older than the go command, whose
+// standard library it may not understand.
+func warnOfNewerGo(dir []string, stderr io.Writer) {
+	var out bytes.Buffer
+	goCommand(slices.Concat([]string{"env"}, dir, []string{"GOVERSION"}), &out, io.Discard)
+	installed := strings.TrimSpace(out.String())
+	if goversion.Compare(goversion.Lang(runtime.Version()), goversion.Lang(installed)) < 0 {
+		fmt.Fprintf(stderr, "dstvet: built with %s, but the go command is %s; install dstvet again with that version\n", runtime.Version(), installed)
+	}
 }
