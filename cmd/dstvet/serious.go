@@ -104,7 +104,10 @@ func (f *findings) addSerious(dir []string, line vetLine, selected selection, st
 			f.list[i].diagnostic = d
 			continue
 		}
-		f.list = append(f.list, finding{pkg: x.Package, analyzer: x.Analyzer, diagnostic: d, file: x.Pos.Filename, line: x.Pos.Line, col: x.Pos.Column})
+		f.list = append(f.list, finding{
+			pkg: x.Package, analyzer: x.Analyzer, diagnostic: d,
+			file: x.Pos.Filename, line: x.Pos.Line, col: x.Pos.Column,
+		})
 	}
 	f.sort()
 	if len(result.Errors) > 0 {

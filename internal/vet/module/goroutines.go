@@ -110,7 +110,8 @@ func (p *program) finishingOrder(launch node) *flow {
 	}
 	code, _ := p.launched(launch)
 	statement := &ast.ExprStmt{X: code.Node().(ast.Expr)}
-	body := order.Body{Scope: scope.Node(), Block: &ast.BlockStmt{List: []ast.Stmt{statement}}, Stack: stack(scope), Form: order.Goroutine}
+	block := &ast.BlockStmt{List: []ast.Stmt{statement}}
+	body := order.Body{Scope: scope.Node(), Block: block, Stack: stack(scope), Form: order.Goroutine}
 	launches := p.launches(launch)
 	for _, trace := range order.Traces(p.info(launch), body) {
 		shared := trace.Expr

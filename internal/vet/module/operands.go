@@ -176,7 +176,8 @@ func delays(fn *types.Func) bool {
 }
 
 func hashes(fn *types.Func) bool {
-	return strings.HasPrefix(qualified(fn), "hash/") || strings.HasPrefix(qualified(fn), "crypto/") && strings.HasPrefix(fn.Name(), "Sum")
+	name := qualified(fn)
+	return strings.HasPrefix(name, "hash/") || strings.HasPrefix(name, "crypto/") && strings.HasPrefix(fn.Name(), "Sum")
 }
 
 // hasValue reports whether fn has a result that is not an error.

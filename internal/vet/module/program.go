@@ -40,6 +40,7 @@ type program struct {
 	framework  map[*types.Package]*framework
 	telemetry  map[types.Object]bool
 	directives map[*packages.Package]*report.Index
+	parts      map[*types.Var][]node
 }
 
 // A function is a declared function, a function literal, or a function outside the program.
@@ -74,6 +75,7 @@ func newProgram(pkgs []*packages.Package) *program {
 		framework:  map[*types.Package]*framework{},
 		telemetry:  map[types.Object]bool{},
 		directives: map[*packages.Package]*report.Index{},
+		parts:      map[*types.Var][]node{},
 	}
 	for _, pkg := range pkgs {
 		in := inspector.New(pkg.Syntax)

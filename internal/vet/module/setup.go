@@ -15,7 +15,10 @@ func (p *program) setUpFrom(n node, v *types.Var, foreign map[string]source) (so
 	if origin == fromInput {
 		return source{}, false
 	}
-	for _, part := range p.partsOf(v) {
+	if _, known := p.parts[v]; !known {
+		p.parts[v] = p.partsOf(v)
+	}
+	for _, part := range p.parts[v] {
 		s, ok := p.sourceIn(part, foreign)
 		counts := ok && (origin == fromSetup || s.cause == environment)
 		if counts && !p.isHidden(part, part.Node(), s.cause.analyzer) {
@@ -99,40 +102,62 @@ func (p *program) partsOf(v *types.Var) []node {
 	return nil
 }
 
-// ingredients returns the calls and selectors from which values are computed, also through
+// ingredients returns the calls and selectors from which values are computed, also through a few
 // variables, parameters and results that hold a number or a string.
 func (p *program) ingredients(values []node) []node {
-	var parts []node
-	seen, entered := map[*types.Var]bool{}, map[*function]bool{}
-	visit := func(n node) bool {
-		switch n.Node().(type) {
-		case *ast.FuncLit:
-			return false
-		case *ast.CompositeLit:
-			_, isStruct := pointee(p.typeOf(n)).Underlying().(*types.Struct)
-			return !isStruct // its fields are variables of their own
-		case *ast.CallExpr:
-			parts = append(parts, n)
-			if callees := p.callees(n); len(callees) == 1 && !entered[callees[0]] && returnsBasic(callees[0]) {
-				entered[callees[0]] = true
-				values = append(values, callees[0].results()...)
-			}
-			return written(first(n)) != "len"
-		case *ast.SelectorExpr:
-			parts = append(parts, n)
-		case *ast.Ident:
-			v := p.variable(n)
-			if v != nil && isBasic(v.Type()) && !v.IsField() && !seen[v] {
-				seen[v] = true
-				values = slices.Concat(values, p.values[v], p.arguments(v))
-			}
+	const steps = 6
+	search := ingredientSearch{program: p, next: values, seen: map[*types.Var]bool{}, entered: map[*function]bool{}}
+	for range steps {
+		current := search.next
+		search.next = nil
+		for _, value := range current {
+			value.Inspect(nil, search.visit)
 		}
-		return true
 	}
-	for i := 0; i < len(values); i++ {
-		values[i].Inspect(nil, visit)
+	return search.parts
+}
+
+type ingredientSearch struct {
+	*program
+	parts   []node
+	next    []node // the values for the next step
+	seen    map[*types.Var]bool
+	entered map[*function]bool
+}
+
+func (s *ingredientSearch) visit(n node) (descend bool) {
+	switch n.Node().(type) {
+	case *ast.FuncLit:
+		return false
+	case *ast.CompositeLit:
+		_, isStruct := pointee(s.typeOf(n)).Underlying().(*types.Struct)
+		return !isStruct // its fields are variables of their own
+	case *ast.CallExpr:
+		s.parts = append(s.parts, n)
+		if callees := s.callees(n); len(callees) == 1 && !s.entered[callees[0]] && returnsBasic(callees[0]) {
+			s.entered[callees[0]] = true
+			s.next = append(s.next, callees[0].results()...)
+		}
+		return written(first(n)) != "len"
+	case *ast.SelectorExpr:
+		s.parts = append(s.parts, n)
+	case *ast.Ident:
+		s.name(n)
 	}
-	return parts
+	return true
+}
+
+func (s *ingredientSearch) name(n node) {
+	v := s.variable(n)
+	if v == nil || v.IsField() || !isBasic(v.Type()) || s.seen[v] {
+		return
+	}
+	s.seen[v] = true
+	s.next = append(s.next, s.values[v]...)
+	// Of a helper's callers, only the one by which the search has entered it counts.
+	if !s.entered[s.enclosing(n)] {
+		s.next = append(s.next, s.arguments(v)...)
+	}
 }
 
 func returnsBasic(f *function) bool {

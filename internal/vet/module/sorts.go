@@ -131,7 +131,8 @@ func (f *flow) identifies(field *types.Var, read node) bool {
 	if key, ok := f.keys.of.Key().Underlying().(*types.Struct); ok && slices.Contains(slices.Collect(key.Fields()), field) {
 		// It takes all parts of a key to tell two apart.
 		comparison := f.enclosing(read).syntax
-		return !slices.ContainsFunc(slices.Collect(key.Fields()), func(part *types.Var) bool { return !f.mentions(comparison, part) })
+		isOmitted := func(part *types.Var) bool { return !f.mentions(comparison, part) }
+		return !slices.ContainsFunc(slices.Collect(key.Fields()), isOmitted)
 	}
 	candidates := slices.Collect(fields.Fields())
 	switch {

@@ -215,7 +215,10 @@ func (f *flow) scan(uses []node, t taint) (ended, sorted bool) {
 
 func isReplaced(use node) bool {
 	assignment, ok := use.Parent().Node().(*ast.AssignStmt)
-	return ok && use.ParentEdgeKind() == edge.AssignStmt_Lhs && (assignment.Tok == token.ASSIGN || assignment.Tok == token.DEFINE)
+	if !ok || use.ParentEdgeKind() != edge.AssignStmt_Lhs {
+		return false
+	}
+	return assignment.Tok == token.ASSIGN || assignment.Tok == token.DEFINE
 }
 
 // branchAround returns the innermost branch that contains a use of a variable, and that may be
