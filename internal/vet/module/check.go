@@ -57,7 +57,12 @@ func Check(request Request) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &checker{fset: config.Fset, selected: map[string]bool{}}
+	c := &checker{
+		fset:     config.Fset,
+		selected: map[string]bool{},
+		followed: map[node]bool{},
+		reported: map[token.Position]bool{},
+	}
 	for _, path := range request.Selected {
 		c.selected[path] = true
 	}
@@ -86,6 +91,8 @@ type checker struct {
 	fset     *token.FileSet
 	selected map[string]bool
 	foreign  map[string]source
+	followed map[node]bool // the places of sources
+	reported map[token.Position]bool
 	result   Result
 }
 
@@ -196,10 +203,10 @@ func (c *checker) checkRoot(n node, f *function) {
 }
 
 func (c *checker) checkSource(s source) {
-	const longest = 8 // chain of wrappers, which ends a recursion
-	if c.isHidden(s.at, c.named(s.at), s.cause.analyzer) || len(s.chain) > longest {
+	if c.followed[s.at] || c.isHidden(s.at, c.named(s.at), s.cause.analyzer) {
 		return
 	}
+	c.followed[s.at] = true
 	f := c.follow(s, toDataOrPackage)
 	c.reportFlow(f, s.cause, s.chain)
 	for _, exit := range f.exits {

@@ -84,7 +84,8 @@ func (c *checker) add(n node, at ast.Node, finding Finding) {
 	finding.holder = holder
 	finding.Package = c.packages[n.Inspector()].PkgPath
 	finding.Pos, finding.End = c.fset.Position(at.Pos()), c.fset.Position(end)
-	if !slices.ContainsFunc(c.result.Findings, func(other Finding) bool { return other.Pos == finding.Pos }) {
+	if !c.reported[finding.Pos] {
+		c.reported[finding.Pos] = true
 		c.result.Findings = append(c.result.Findings, finding)
 	}
 }
