@@ -29,6 +29,9 @@ type framework struct {
 	// exempt lists functions whose callbacks run once, or outside the deterministic code.
 	exempt []string
 
+	// stopped is an error that a root returns when the framework tells it to give up its work.
+	stopped string
+
 	// replays is set for a workflow engine, which also forbids sleeping, goroutines and channels.
 	replays bool
 }
@@ -45,7 +48,8 @@ var frameworks = []framework{
 	},
 	{
 		// The documentation of each method. Only a state machine on disk must save equal snapshots.
-		path: regexp.MustCompile(`/dragonboat(/v\d+)?/statemachine$`),
+		path:    regexp.MustCompile(`/dragonboat(/v\d+)?/statemachine$`),
+		stopped: "ErrSnapshotStopped",
 		methods: map[string][]string{
 			"IStateMachine":           {"Update"},
 			"IConcurrentStateMachine": {"Update"},

@@ -169,9 +169,20 @@ func (p *program) sendsOn(launch node, v *types.Var) bool {
 // choice follows the choice of a select statement among its cases.
 func (p *program) choice(statement node) *flow {
 	f := p.newFlow(statement)
-	if cases := statement.Node().(*ast.SelectStmt).Body; len(cases.List) > 1 {
+	if cases := statement.Node().(*ast.SelectStmt).Body; len(cases.List) > 1 && !p.obeysStop(statement) {
 		f.subject = "the choice"
 		f.controlled(statement.Child(cases), "decides a branch")
 	}
 	return f
+}
+
+// obeysStop reports whether a select statement ends the work at the request of a framework, which
+// then discards the result.
+func (p *program) obeysStop(statement node) bool {
+	for name := range statement.Preorder((*ast.Ident)(nil)) {
+		if v := p.variable(name); v != nil && p.frameworkOf(v.Pkg()).stopped == v.Name() {
+			return true
+		}
+	}
+	return false
 }

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ast/edge"
 
@@ -187,7 +188,7 @@ func (f *flow) later(v *types.Var, near node, t taint, after token.Pos) (sorted 
 func (f *flow) scan(uses []node, t taint) (ended, sorted bool) {
 	var skipTo token.Pos
 	for i, use := range uses {
-		if use.Node().Pos() < skipTo {
+		if use.Node().Pos() < skipTo || t.isUnordered() && isShort(use) {
 			continue
 		}
 		replaced := isReplaced(use)
@@ -211,6 +212,21 @@ func (f *flow) scan(uses []node, t taint) (ended, sorted bool) {
 		skipTo = branch.Node().End()
 	}
 	return false, false
+}
+
+// isShort reports whether a use of a list is below a test that it has one element at most.
+func isShort(list node) bool {
+	for outer := range list.Enclosing() {
+		if outer.ParentEdgeKind() != edge.IfStmt_Body {
+			continue
+		}
+		condition := types.ExprString(outer.Parent().Node().(*ast.IfStmt).Cond)
+		test, isLength := strings.CutPrefix(condition, "len("+written(list)+") ")
+		if isLength && slices.Contains([]string{"== 0", "== 1", "<= 1", "< 1", "< 2"}, test) {
+			return true
+		}
+	}
+	return false
 }
 
 func isReplaced(use node) bool {
