@@ -23,7 +23,9 @@ func deadlines(info *types.Info, file *ast.File) map[ast.Node]bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			if fn, ok := typeutil.Callee(info, n).(*types.Func); ok && effect.SetsDeadline(fn) {
-				mark(n.Args[len(n.Args)-1])
+				for _, argument := range n.Args {
+					mark(argument)
+				}
 			}
 		case *ast.AssignStmt:
 			if len(n.Lhs) == 1 {

@@ -27,3 +27,13 @@ func oldDirectives(c net.Conn) {
 	c.SetDeadline(time.Now()) //dst:ignore wallclock a deadline
 	lib.Wait(1)               //dst:ignore wallclock a dependency
 }
+
+func withCause(ctx context.Context, cause error) (context.Context, func()) {
+	return context.WithDeadlineCause(ctx, time.Now().Add(time.Second), cause) // ok: a deadline
+}
+
+type idler struct{}
+
+func (idler) SetDeadline() {}
+
+func withoutArguments(i idler) { i.SetDeadline() } // ok: no clock
