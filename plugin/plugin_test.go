@@ -23,7 +23,7 @@ func TestRegistered(t *testing.T) {
 	for _, a := range analyzers {
 		names[a.Name] = true
 	}
-	if len(analyzers) != 5 || names["straygo"] || !names["mapiter"] || !names["ignore"] {
+	if len(analyzers) != 6 || names["straygo"] || !names["mapiter"] || !names["ignore"] {
 		t.Errorf("analyzers: got %v, want all but straygo", names)
 	}
 	if m := p.GetLoadMode(); m != register.LoadModeTypesInfo {

@@ -2,8 +2,8 @@ package escape
 
 import (
 	_ "embed"
-	"strings"
 	"go/ast"
+	"strings"
 
 	"golang.org/x/tools/go/analysis"
 
