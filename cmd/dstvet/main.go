@@ -242,14 +242,14 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "dstvet: %v\n", err)
 		return exitError
 	}
-	inText := !q.json && !q.sarif
+	listsFindings := !q.json && !q.sarif && len(found.list) > 0
 	switch {
 	case q.ci && code == 0:
 		fmt.Fprintf(stderr, "dstvet: %s\n", found.summaryForCI())
-	case !q.ci && inText && !line.has("sim") && len(found.list) > 0:
+	case listsFindings && !q.ci && !line.has("sim"):
 		fmt.Fprintf(stderr, "dstvet: %s\n", found.summary())
 	}
-	if code == 0 && inText && len(found.list) > 0 {
+	if code == 0 && listsFindings {
 		return exitFindings
 	}
 	return code

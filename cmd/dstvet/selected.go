@@ -88,8 +88,11 @@ func vetFlag(arg string) bool {
 	}
 	name, _, _ = strings.Cut(strings.TrimPrefix(name, "-"), "=")
 	name, _, _ = strings.Cut(name, ".") // mapiter.sim
-	return isAnalyzer(name) || name == "sim" || name == "test" || name == "every" || name == "c"
+	return isAnalyzer(name) || slices.Contains(sharedFlags, name) || name == "c"
 }
+
+// sharedFlags lists the Boolean flags that apply to all analyzers.
+var sharedFlags = []string{"sim", "test", "every"}
 
 func isAnalyzer(name string) bool {
 	return slices.ContainsFunc(withRetired(passes.All()), func(a *analysis.Analyzer) bool { return a.Name == name })

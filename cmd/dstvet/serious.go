@@ -24,7 +24,7 @@ type vetLine struct {
 func parseVetLine(args []string) (vetLine, error) {
 	own := flag.NewFlagSet("dstvet", flag.ContinueOnError)
 	own.SetOutput(io.Discard)
-	for _, name := range []string{"sim", "test", "every"} {
+	for _, name := range sharedFlags {
 		own.Bool(name, false, "")
 	}
 	for _, a := range withRetired(passes.All()) {

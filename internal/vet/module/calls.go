@@ -8,6 +8,8 @@ import (
 
 	"golang.org/x/tools/go/ast/edge"
 	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/dstkit/dst/internal/vet/order"
 )
 
 // resolveCalls finds the functions that each call may call. Calls through interfaces and function
@@ -34,9 +36,7 @@ func (p *program) resolveCalls() {
 	}
 	for _, call := range ofValues {
 		if !p.isConversion(call) {
-			search := origins{program: p, seen: map[node]bool{}}
-			search.expression(first(call))
-			p.connect(call, search.found)
+			p.connect(call, p.functionsIn(first(call)))
 		}
 	}
 }
@@ -53,6 +53,20 @@ func (p *program) connect(call node, targets []*function) {
 // callee returns the function, built-in or variable that a call names, or nil.
 func (p *program) callee(call node) types.Object {
 	return typeutil.Callee(p.info(call), call.Node().(*ast.CallExpr))
+}
+
+// calleeName returns the qualified name of what n calls, or "" if n is no call of something named.
+func (p *program) calleeName(n node) string {
+	if _, isCall := n.Node().(*ast.CallExpr); !isCall {
+		return ""
+	}
+	return qualified(p.callee(n))
+}
+
+// hasReceiver reports whether a call selects a method of a value.
+func (p *program) hasReceiver(call node) bool {
+	syntax := call.Node().(*ast.CallExpr)
+	return len(order.Operands(p.info(call), syntax)) > len(syntax.Args)
 }
 
 // callees returns the functions that a call may call.
@@ -149,6 +163,15 @@ func isGeneric(t types.Type) bool {
 	return ok && named.TypeParams().Len() > 0
 }
 
+// functionsIn returns the functions that the expressions may hold.
+func (p *program) functionsIn(expressions ...node) []*function {
+	search := origins{program: p, seen: map[node]bool{}}
+	for _, n := range expressions {
+		search.expression(n)
+	}
+	return search.found
+}
+
 // An origins searches backwards for the functions that an expression may hold. It does not tell a
 // table from its elements, or the fields of one object from those of another of its type.
 type origins struct {
@@ -222,7 +245,7 @@ func (o *origins) contents(v *types.Var) {
 
 func (o *origins) results(call node) {
 	_, builtin := o.callee(call).(*types.Builtin)
-	if builtin || o.isConversion(call) || strings.HasPrefix(qualified(o.callee(call)), "sync.Once") {
+	if builtin || o.isConversion(call) || strings.HasPrefix(o.calleeName(call), "sync.Once") {
 		for _, operand := range o.operands(call) {
 			o.expression(operand)
 		}

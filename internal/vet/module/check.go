@@ -180,15 +180,17 @@ func (c *checker) checkOrder(n node) {
 
 // checkRoot reports the sources that matter only in a function f that a root reaches.
 func (c *checker) checkRoot(n node, f *function) {
-	if what := c.blocksNatively(n); what != "" && f.root.framework.replays {
-		c.report(n, cause{analyzer: c.analyzerFor(n), does: what + ", which a replay does not repeat"}, c.called(n), nil)
-		return
-	}
-	if code, ok := c.launched(n); ok && !c.isAwaited(n) && !c.runsOnlyTelemetry(code) {
-		c.report(n, cause{analyzer: c.analyzerFor(n), does: "starts a goroutine and does not wait for it"}, c.called(n), nil)
+	if f.root.framework.replays {
+		if what := c.blocksNatively(n); what != "" {
+			c.reportAction(n, what+", which a replay does not repeat")
+			return
+		}
 	}
 	finishing := cause{analyzer: deterministic, does: "depends on the order in which goroutines finish"}
-	if _, ok := c.launched(n); ok {
+	if code, ok := c.launched(n); ok {
+		if !c.isAwaited(n) && !c.runsOnlyTelemetry(code) {
+			c.reportAction(n, "starts a goroutine and does not wait for it")
+		}
 		c.reportFlow(c.finishingOrder(n), finishing, nil)
 	}
 	if channel, ok := c.received(n); ok {
@@ -231,7 +233,7 @@ func (c *checker) blocksNatively(n node) string {
 	case *ast.SelectStmt, *ast.SendStmt:
 		return "uses a channel"
 	case *ast.CallExpr:
-		switch name := qualified(c.callee(n)); {
+		switch name := c.calleeName(n); {
 		case name == "time.Sleep":
 			return "sleeps"
 		case causes[name] == network:
@@ -252,12 +254,13 @@ func (c *checker) called(n node) []string {
 	return []string{effect.Name(c.callee(n))}
 }
 
-// analyzerFor returns the analyzer for a statement, or for a call that may be one of package time.
-func (c *checker) analyzerFor(n node) string {
-	if _, ok := n.Node().(*ast.CallExpr); ok && strings.HasPrefix(qualified(c.callee(n)), "time.") {
-		return wallclock
+// reportAction reports a statement or a call that is wrong by itself, whatever becomes of its value.
+func (c *checker) reportAction(n node, does string) {
+	analyzer := deterministic
+	if strings.HasPrefix(c.calleeName(n), "time.") {
+		analyzer = wallclock
 	}
-	return deterministic
+	c.report(n, cause{analyzer: analyzer, does: does}, c.called(n), nil)
 }
 
 // runsOnlyTelemetry reports whether the code of a goroutine only writes logs, metrics or traces.

@@ -73,5 +73,9 @@ func (c *concreteTypes) all(values []node) bool {
 // knowsCallers reports whether a parameter belongs to a function that is only called by its name.
 func (p *program) knowsCallers(parameter node) bool {
 	f := p.enclosing(parameter)
-	return f != nil && f.object != nil && f.signature.Recv() == nil && len(p.asValue[f.object]) == 0
+	if f == nil || f.object == nil {
+		return false
+	}
+	isMethod := f.signature.Recv() != nil
+	return !isMethod && len(p.asValue[f.object]) == 0
 }

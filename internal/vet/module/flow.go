@@ -177,7 +177,7 @@ func (f *flow) parent(n node, t taint) (sorted bool) {
 	case edge.CompositeLit_Elts, edge.KeyValueExpr_Key, edge.KeyValueExpr_Value:
 		return f.literal(n, t)
 	case edge.AssignStmt_Rhs, edge.ValueSpec_Values, edge.ReturnStmt_Results:
-		return f.assign(n, i, t)
+		f.assign(n, i, t)
 	case edge.RangeStmt_X:
 		return f.ranged(parent, t)
 	case edge.SendStmt_Value:
@@ -246,8 +246,8 @@ func (f *flow) send(value, channel node, t taint) {
 // branch follows a condition into what depends on it: an if, for or switch statement.
 func (f *flow) branch(statement node) {
 	for body := range statement.Children() {
-		kind := body.ParentEdgeKind()
-		if kind == edge.IfStmt_Body || kind == edge.IfStmt_Else || kind == edge.ForStmt_Body || kind == edge.SwitchStmt_Body {
+		switch body.ParentEdgeKind() {
+		case edge.IfStmt_Body, edge.IfStmt_Else, edge.ForStmt_Body, edge.SwitchStmt_Body:
 			f.controlled(body, "decides a branch")
 		}
 	}
@@ -299,21 +299,21 @@ func (f *flow) result(call node, i int, t taint) {
 }
 
 // assign follows n, which is the value with index i of an assignment, a declaration or a return.
-func (f *flow) assign(n node, i int, t taint) (sorted bool) {
+func (f *flow) assign(n node, i int, t taint) {
 	several, ok := f.typeOf(n).(*types.Tuple)
 	if !ok {
-		return f.deliver(n.Parent(), i, t)
+		f.deliver(n.Parent(), i, t)
+		return
 	}
 	for j := range several.Len() {
 		if j == 0 || t == (taint{aspect: content}) {
 			f.deliver(n.Parent(), j, t)
 		}
 	}
-	return false
 }
 
 // deliver follows a value into the target with index i of a statement.
-func (f *flow) deliver(statement node, i int, t taint) (sorted bool) {
+func (f *flow) deliver(statement node, i int, t taint) {
 	end := statement.Node().End()
 	switch statement.Node().(type) {
 	case *ast.AssignStmt:
@@ -323,7 +323,6 @@ func (f *flow) deliver(statement node, i int, t taint) (sorted bool) {
 	case *ast.ReturnStmt:
 		f.returned(statement, i, t)
 	}
-	return false
 }
 
 // returned follows the result with index i out of the function that contains n.

@@ -67,10 +67,16 @@ func (p *program) returnedSources(foreign map[string]source) map[string]source {
 	returned := map[string]source{}
 	for n := range p.reached() {
 		s, ok := p.sourceAt(n, foreign)
+		if !ok {
+			continue
+		}
 		// The analyzers of single packages see through other modules, so their names apply again.
-		direct := []cause{clock, randomness}
-		kind := slices.IndexFunc(direct, func(c cause) bool { return c.indirect() == s.cause.indirect() })
-		if !ok || kind < 0 {
+		switch s.cause.indirect() {
+		case clock.indirect():
+			s.cause = clock
+		case randomness.indirect():
+			s.cause = randomness
+		default:
 			continue
 		}
 		if v := p.variable(s.at); v != nil && v.IsField() && effect.IsData(v.Type()) {
@@ -80,7 +86,7 @@ func (p *program) returnedSources(foreign map[string]source) map[string]source {
 			name := qualified(exit.from.object)
 			if _, known := returned[name]; !known {
 				chain := []string{effect.Name(exit.from.object), s.chain[len(s.chain)-1]}
-				returned[name] = source{cause: direct[kind], chain: chain}
+				returned[name] = source{cause: s.cause, chain: chain}
 			}
 		}
 	}

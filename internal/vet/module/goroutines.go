@@ -18,7 +18,7 @@ func (p *program) launched(n node) (code node, ok bool) {
 	case *ast.GoStmt:
 		return first(n), true
 	case *ast.CallExpr:
-		switch qualified(p.callee(n)) {
+		switch p.calleeName(n) {
 		case "sync.WaitGroup.Go", "golang.org/x/sync/errgroup.Group.Go", "time.AfterFunc", "context.AfterFunc":
 			return n.LastChild()
 		}
@@ -138,12 +138,11 @@ func (p *program) arrivalOrder(receive, channel node) *flow {
 	loop, repeated := loopAround(receive)
 	switch rivals := p.areRivals(senders, v); {
 	case rivals && repeated:
-		block, _ := loop.LastChild()
-		body := order.Body{Scope: loop.Node(), Block: block.Node().(*ast.BlockStmt), Stack: stack(loop)}
+		var body order.Body
 		if position := p.counter(loop); position != nil {
 			body.Position = position
 		}
-		for _, trace := range order.Traces(p.info(loop), body) {
+		for _, trace := range p.loopTraces(loop, body) {
 			if trace.Kind != order.Effect {
 				f.trace(loop, trace)
 			}

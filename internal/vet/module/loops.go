@@ -30,17 +30,15 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 			f, m = p.newFlow(n), p.operands(n)[0]
 			f.keys, f.subject = mapKeys{of: mapType(p.typeOf(m))}, subjects[order.List]
 			f.expression(n, taint{aspect: sequence})
-		case qualified(p.callee(n)) == "encoding/gob.Encoder.Encode":
+		case p.calleeName(n) == "encoding/gob.Encoder.Encode":
 			f, m = p.newFlow(n), p.operands(n)[1]
 			if f.inRoot && holdsMap(p.typeOf(m)) {
 				f.subject = "it"
 				f.arrive(n, "is encoded by package gob, which does not sort keys")
 			}
-		case qualified(p.callee(n)) == "sync.Map.Range":
+		case p.calleeName(n) == "sync.Map.Range":
 			f, m = p.newFlow(n), p.operands(n)[0]
-			callback := origins{program: p, seen: map[node]bool{}}
-			callback.expression(p.operands(n)[1])
-			for _, callee := range callback.found {
+			for _, callee := range p.functionsIn(p.operands(n)[1]) {
 				f.repeatedBody(callee, order.Body{})
 			}
 		}
@@ -50,7 +48,7 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 
 // isMapOrder reports whether a call returns the keys or values of a map in the map's order.
 func (p *program) isMapOrder(call node) bool {
-	switch qualified(p.callee(call)) {
+	switch p.calleeName(call) {
 	case "maps.Keys", "maps.Values", "maps.All", "reflect.Value.MapKeys",
 		"golang.org/x/exp/maps.Keys", "golang.org/x/exp/maps.Values",
 		"github.com/samber/lo.Keys", "github.com/samber/lo.Values":
@@ -150,8 +148,13 @@ func (f *flow) indexed(n node, t taint) (sorted bool) {
 // up, as in list[:filled], drops only unused room, and a loop over list[from:to] makes batches.
 func (p *program) truncates(slice node) bool {
 	x := slice.Node().(*ast.SliceExpr)
+	if x.High == nil || x.Slice3 {
+		return false
+	}
 	_, inLoop := loopAround(slice)
-	if x.High == nil || x.Slice3 || inLoop && x.Low != nil || types.ExprString(x.High) == "0" {
+	isBatch := inLoop && x.Low != nil
+	isEmpty := types.ExprString(x.High) == "0"
+	if isBatch || isEmpty {
 		return false
 	}
 	bound := p.variable(slice.Child(x.High))
@@ -190,18 +193,23 @@ func (p *program) counter(loop node) *types.Var {
 	return nil
 }
 
-// loop follows the order of a loop's iterations. It completes body from the loop's syntax.
+// loop follows the order of a loop's iterations.
 func (f *flow) loop(loop node, body order.Body) {
 	key := visit{at: loop}
 	if f.seen[key] {
 		return
 	}
 	f.seen[key] = true
-	block, _ := loop.LastChild()
-	body.Scope, body.Block, body.Stack = loop.Node(), block.Node().(*ast.BlockStmt), stack(loop)
-	for _, trace := range order.Traces(f.info(loop), body) {
+	for _, trace := range f.loopTraces(loop, body) {
 		f.trace(loop, trace)
 	}
+}
+
+// loopTraces completes body from the syntax of a loop, and returns its traces.
+func (p *program) loopTraces(loop node, body order.Body) []order.Seen {
+	block, _ := loop.LastChild()
+	body.Scope, body.Block, body.Stack = loop.Node(), block.Node().(*ast.BlockStmt), stack(loop)
+	return order.Traces(p.info(loop), body)
 }
 
 // stack returns the nodes around n, from the top-level declaration inwards.
@@ -260,7 +268,8 @@ func (f *flow) traceKind(scope node, trace order.Seen) {
 	case order.Interrupted:
 		// What a function has made for itself is given up when it returns.
 		base, _ := f.base(n, taint{})
-		if v := f.variable(base); f.inRoot && v != nil && (isGlobal(v) || !f.owns(v)) {
+		v := f.variable(base)
+		if f.inRoot && v != nil && !f.owns(v) {
 			f.arrive(n, "is left in "+written(n))
 		}
 	case order.Partial:
@@ -359,14 +368,13 @@ func (f *flow) repeatedBody(callee *function, body order.Body) {
 
 func (f *flow) repeatedExternal(call node, fn *types.Func, roles []order.Role) {
 	operands := f.operands(call)
-	writes, ordered := effect.OrderEffect(fn)
-	standard := fn.Pkg() != nil && effect.IsStd(fn.Pkg().Path())
+	destination, writes := writtenOperand(fn, len(roles))
 	switch {
 	case f.inRoot && f.own[fn.Pkg()] && !hasValue(fn):
 		// The module leaves this interface for others to implement.
 		f.arrive(call, "is passed to "+effect.Name(fn))
-	case ordered && standard && !writes.Global() && writes.Arg() < len(roles) && roles[writes.Arg()] == order.Shared:
-		f.write(call, operands[writes.Arg()])
+	case writes && roles[destination] == order.Shared:
+		f.write(call, operands[destination])
 	}
 }
 
@@ -374,8 +382,7 @@ func (f *flow) repeatedExternal(call node, fn *types.Func, roles []order.Role) {
 // workflow or an access to a chain's store.
 func (f *flow) isCommand(call node) bool {
 	operands := f.operands(call)
-	isMethod := len(operands) > len(call.Node().(*ast.CallExpr).Args)
-	if isMethod && f.isOrdered(f.typeOf(operands[0])) {
+	if f.hasReceiver(call) && f.isOrdered(f.typeOf(operands[0])) {
 		// A context's own methods only describe it, and so do those without arguments.
 		return f.contextOf(f.typeOf(operands[0])) == nil && len(operands) > 1
 	}

@@ -88,17 +88,18 @@ func (f *flow) external(call node, fn *types.Func, i int, t taint) (sorted bool)
 		f.storeThrough(operands[destination], taint{aspect: content}, call.Node().End())
 		return false
 	}
-	standard := fn.Pkg() == nil || effect.IsStd(fn.Pkg().Path())
+	standard := fn.Pkg() == nil || isStandard(fn)
 	isReceiver := i == 0 && fn.Signature().Recv() != nil
-	writes, ordered := effect.OrderEffect(fn)
+	output, ordered := effect.OrderEffect(fn)
+	destination, writes := writtenOperand(fn, len(operands))
 	switch {
 	case t.isUnordered() && ignoresOrder(fn):
 	case effect.SetsDeadline(fn), delays(fn), isPrint(fn) && f.inRoot:
 		f.logged = true
-	case ordered && standard && writes.Global():
+	case ordered && standard && output.Global():
 		f.arrive(call, "is passed to "+effect.Name(fn))
-	case ordered && standard && writes.Arg() != i && writes.Arg() < len(operands):
-		f.write(call, operands[writes.Arg()])
+	case writes && destination != i:
+		f.write(call, operands[destination])
 	case standard && !isReceiver && hashes(fn):
 		f.arrive(call, "is hashed by "+effect.Name(fn))
 	case isReceiver || standard && hasValue(fn):
@@ -110,6 +111,18 @@ func (f *flow) external(call node, fn *types.Func, i int, t taint) (sorted bool)
 	}
 	return false
 }
+
+// writtenOperand returns the index of the operand to which a function of the standard library
+// writes, if it is one of the first count.
+func writtenOperand(fn *types.Func, count int) (index int, ok bool) {
+	writes, ordered := effect.OrderEffect(fn)
+	if !ordered || !isStandard(fn) || writes.Global() {
+		return 0, false
+	}
+	return writes.Arg(), writes.Arg() < count
+}
+
+func isStandard(fn *types.Func) bool { return fn.Pkg() != nil && effect.IsStd(fn.Pkg().Path()) }
 
 // unknown follows a value into a function that nothing is known about. One that returns plain data
 // is taken to compute it. Any other is taken to keep what it is given.
@@ -192,6 +205,11 @@ func isString(t types.Type) bool {
 }
 
 func isBoolean(t types.Type) bool { return types.Identical(t, types.Typ[types.Bool]) }
+
+func isFunction(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Signature)
+	return ok
+}
 
 func isBasic(t types.Type) bool {
 	_, ok := t.Underlying().(*types.Basic)

@@ -4,13 +4,13 @@ import (
 	"go/ast"
 	"go/types"
 	"iter"
+	"slices"
 
 	"golang.org/x/tools/go/ast/edge"
 	"golang.org/x/tools/go/ast/inspector"
 	"golang.org/x/tools/go/packages"
 
 	"github.com/dstkit/dst/internal/vet/effect"
-	"github.com/dstkit/dst/internal/vet/order"
 	"github.com/dstkit/dst/internal/vet/report"
 )
 
@@ -35,6 +35,7 @@ type program struct {
 	targets map[node][]*function
 	methods map[string][]types.Type // pointers to the program's types, by the names of their methods
 	dynamic map[*types.Func][]*function
+	exempt  map[*function]bool // callbacks that a framework runs outside of a root
 
 	// Answers that take a while to find.
 	framework  map[*types.Package]*framework
@@ -89,6 +90,7 @@ func newProgram(pkgs []*packages.Package) *program {
 		}
 	}
 	p.resolveCalls()
+	p.exempt = p.exemptCallbacks()
 	return p
 }
 
@@ -237,11 +239,10 @@ func (f *function) own() iter.Seq[node] {
 // operands returns the arguments of a call, after the receiver if it calls a method.
 func (p *program) operands(call node) []node {
 	var operands []node
-	syntax := call.Node().(*ast.CallExpr)
-	if len(order.Operands(p.info(call), syntax)) > len(syntax.Args) {
+	if p.hasReceiver(call) {
 		operands = append(operands, first(first(call).Unparen()))
 	}
-	for i := range syntax.Args {
+	for i := range call.Node().(*ast.CallExpr).Args {
 		operands = append(operands, call.ChildAt(edge.CallExpr_Args, i))
 	}
 	return operands
@@ -249,13 +250,9 @@ func (p *program) operands(call node) []node {
 
 // parameters returns the variables of f that receive the operands of a call.
 func (p *program) parameters(f *function, call node) []*types.Var {
-	var list []*types.Var
-	for v := range f.signature.Params().Variables() {
-		list = append(list, v)
-	}
+	list := slices.Collect(f.signature.Params().Variables())
 	// A call of a method value, as in s.handler(x), does not name the method's receiver.
-	operands := len(order.Operands(p.info(call), call.Node().(*ast.CallExpr)))
-	selected := operands > len(call.Node().(*ast.CallExpr).Args)
+	selected := p.hasReceiver(call)
 	called, _ := p.typeOf(first(call)).Underlying().(*types.Signature)
 	methodExpression := called != nil && called.Params().Len() > len(list)
 	if receiver := f.signature.Recv(); receiver != nil && (selected || methodExpression) {
@@ -338,4 +335,13 @@ func qualified(object types.Object) string {
 		return ""
 	}
 	return object.Pkg().Path() + "." + effect.Key(object)
+}
+
+// qualifiedType returns the qualified name of a type or of what a pointer points to, or "".
+func qualifiedType(t types.Type) string {
+	name := typeName(t)
+	if name == nil {
+		return ""
+	}
+	return qualified(name)
 }

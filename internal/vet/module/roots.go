@@ -17,11 +17,10 @@ func (p *program) findRoots() []*function {
 	for _, f := range p.marked() {
 		isRoot[f] = cmp.Or(isRoot[f], new(framework))
 	}
-	exempt := p.exemptCallbacks()
 	var roots []*function
 	for _, f := range p.functions {
 		framework := p.contextIn(f)
-		if isRoot[f] == nil && (framework == nil || p.within(f, exempt)) {
+		if isRoot[f] == nil && (framework == nil || p.within(f, p.exempt)) {
 			continue
 		}
 		f.framework = cmp.Or(framework, isRoot[f])
@@ -133,25 +132,22 @@ func (p *program) contextIn(f *function) *framework {
 }
 
 func isStandardContext(t types.Type) bool {
-	return typeName(t) != nil && qualified(typeName(t)) == "context.Context"
+	return qualifiedType(t) == "context.Context"
 }
 
 // exemptCallbacks returns the functions that are handed to a framework to run outside of a root.
 func (p *program) exemptCallbacks() map[*function]bool {
-	search := origins{program: p, seen: map[node]bool{}}
+	var operands []node
 	for _, file := range p.files {
 		for call := range file.Preorder((*ast.CallExpr)(nil)) {
 			if p.exempts(call) {
-				for _, operand := range p.operands(call) {
-					if _, isFunction := p.typeOf(operand).Underlying().(*types.Signature); isFunction {
-						search.expression(operand)
-					}
-				}
+				operands = append(operands, p.operands(call)...)
 			}
 		}
 	}
+	callbacks := slices.DeleteFunc(operands, func(operand node) bool { return !isFunction(p.typeOf(operand)) })
 	exempt := map[*function]bool{}
-	for _, f := range search.found {
+	for _, f := range p.functionsIn(callbacks...) {
 		exempt[f] = true
 	}
 	return exempt
@@ -179,13 +175,12 @@ func (p *program) reach(roots []*function) {
 			queue = append(queue, f)
 		}
 	}
-	exempt := p.exemptCallbacks()
 	for i := 0; i < len(queue); i++ {
 		from := queue[i]
 		for n := range from.own() {
 			for _, f := range p.leadsTo(n) {
 				_, called := n.Node().(*ast.CallExpr)
-				if f.body != nil && f.root == nil && (called || !exempt[f]) {
+				if f.body != nil && f.root == nil && (called || !p.exempt[f]) {
 					f.root, f.parent, f.via = from.root, from, n
 					queue = append(queue, f)
 				}

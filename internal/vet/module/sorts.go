@@ -1,7 +1,6 @@
 package module
 
 import (
-	"go/ast"
 	"go/types"
 	"regexp"
 	"slices"
@@ -22,7 +21,7 @@ type mapKeys struct {
 // are not known, so their names have to do.
 func sorts(fn *types.Func) bool {
 	name := strings.ToLower(fn.Name())
-	if fn.Pkg() != nil && effect.IsStd(fn.Pkg().Path()) {
+	if isStandard(fn) {
 		_, inPlace := effect.Sorts(fn)
 		return inPlace || strings.HasPrefix(name, "sort")
 	}
@@ -31,8 +30,7 @@ func sorts(fn *types.Func) bool {
 
 // reverses reports whether n is a call of sort.Reverse, which only wraps its operand.
 func (p *program) reverses(n node) bool {
-	_, isCall := n.Node().(*ast.CallExpr)
-	return isCall && qualified(p.callee(n)) == "sort.Reverse"
+	return p.calleeName(n) == "sort.Reverse"
 }
 
 // sort follows an unordered list through a call that sorts it.
@@ -71,10 +69,8 @@ func (f *flow) comparisons(call node) []*function {
 	if f.reverses(last) {
 		return f.comparisons(last)
 	}
-	if _, isFunction := f.typeOf(last).Underlying().(*types.Signature); isFunction && len(operands) > 1 {
-		search := origins{program: f.program, seen: map[node]bool{}}
-		search.expression(last)
-		return search.found
+	if isFunction(f.typeOf(last)) && len(operands) > 1 {
+		return f.functionsIn(last)
 	}
 	less, _, _ := types.LookupFieldOrMethod(f.typeOf(last), true, nil, "Less")
 	if less, ok := less.(*types.Func); ok {
@@ -108,7 +104,7 @@ func (f *flow) tellsApart(read node) bool {
 		return false // ordered by what a table holds for it, as in counts[a] < counts[b]
 	case edge.CallExpr_Args:
 		_, builtin := f.callee(parent).(*types.Builtin)
-		name := qualified(f.callee(parent))
+		name := f.calleeName(parent)
 		return !builtin && name != "strings.ToLower" && name != "strings.ToUpper"
 	case edge.SelectorExpr_X:
 		if field := f.variable(parent); field != nil {
@@ -171,6 +167,6 @@ func (k mapKeys) mayBe(t types.Type) bool {
 	if k.of == nil || isString(t) || types.Identical(t.Underlying(), k.of.Key().Underlying()) {
 		return true
 	}
-	isTime := typeName(t) != nil && qualified(typeName(t)) == "time.Time"
+	isTime := qualifiedType(t) == "time.Time"
 	return !isBasic(k.of.Key()) || !isBasic(t) && !isTime
 }

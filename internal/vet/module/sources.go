@@ -121,7 +121,7 @@ var showsZone = regexp.MustCompile(`^time\.Time\.(AddDate|Clock|Date|Day|Format|
 // most depth variables, each of which is set only once.
 func (p *program) isLocalTime(n node, depth int) bool {
 	if _, isCall := n.Node().(*ast.CallExpr); isCall {
-		return strings.HasPrefix(qualified(p.callee(n)), "time.Unix")
+		return strings.HasPrefix(p.calleeName(n), "time.Unix")
 	}
 	v := p.variable(n)
 	if v == nil || v.IsField() || depth == 0 {
@@ -171,18 +171,14 @@ func (p *program) sourceAt(n node, foreign map[string]source) (source, bool) {
 }
 
 func isGenerator(t types.Type) bool {
-	return typeName(t) != nil && strings.HasPrefix(qualified(typeName(t)), "math/rand")
+	return strings.HasPrefix(qualifiedType(t), "math/rand")
 }
 
 // follow returns the flow of a source's value.
 func (p *program) follow(s source, goal goal) *flow {
 	f := p.newFlow(s.at)
 	f.goal = goal
-	name := ""
-	if _, isCall := s.at.Node().(*ast.CallExpr); isCall {
-		name = qualified(p.callee(s.at))
-	}
-	switch {
+	switch name := p.calleeName(s.at); {
 	case s.cause == timeout:
 		f.arrive(s.at, "decides when work is given up")
 	case name == "crypto/rand.Read", name == "math/rand.Read":

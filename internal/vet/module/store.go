@@ -37,7 +37,7 @@ func (f *flow) storeThrough(target node, t taint, after token.Pos) {
 		f.arrive(target, "is stored in "+written(target))
 		return
 	}
-	private := !isGlobal(v) && f.owns(v)
+	private := f.owns(v)
 	if private || t.aspect == sequence {
 		if sorted := f.later(v, base, t, after); sorted || private {
 			return
@@ -75,8 +75,11 @@ func (f *flow) base(target node, t taint) (node, taint) {
 	return target, t
 }
 
-// owns reports whether a local variable refers only to memory that its function has made.
+// owns reports whether v is local, and refers only to memory that its function has made.
 func (p *program) owns(v *types.Var) bool {
+	if isGlobal(v) {
+		return false
+	}
 	switch v.Type().Underlying().(type) {
 	case *types.Struct, *types.Array, *types.Basic:
 		return !isParameter(v) || v.Kind() == types.ParamVar
@@ -95,7 +98,7 @@ func (p *program) allocates(n node) bool {
 		return p.allocates(first(n))
 	case *ast.CallExpr:
 		_, builtin := p.callee(n).(*types.Builtin)
-		return builtin || qualified(p.callee(n)) == "bytes.NewBuffer"
+		return builtin || p.calleeName(n) == "bytes.NewBuffer"
 	}
 	return false
 }
@@ -271,8 +274,8 @@ func (p *program) mentions(n node, v *types.Var) bool {
 
 // write follows a value that a call writes to destination.
 func (f *flow) write(call, destination node) {
-	switch name := typeName(f.typeOf(destination)); {
-	case name != nil && (qualified(name) == "strings.Builder" || qualified(name) == "bytes.Buffer"):
+	switch name := qualifiedType(f.typeOf(destination)); {
+	case name == "strings.Builder", name == "bytes.Buffer":
 		f.storeThrough(destination, taint{aspect: content}, call.Node().End())
 	case f.inRoot && qualified(f.object(destination)) == "os.Stdout":
 		f.logged = true

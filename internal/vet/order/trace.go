@@ -186,7 +186,6 @@ func (b *loopBody) looksUp(conds []ast.Expr) bool {
 		value := b.info.Types[x]
 		return !b.dep(x) && value.Value == nil && !value.IsNil()
 	}
-	fromEntry := func(x ast.Expr) bool { return b.dep(x) }
 	if b.takesLongestPrefix(conds) {
 		return true
 	}
@@ -203,7 +202,7 @@ func (b *loopBody) looksUp(conds []ast.Expr) bool {
 					x, y = operands[0], operands[1]
 				}
 			}
-			if x != nil && (fromEntry(x) && fromOutside(y) || fromEntry(y) && fromOutside(x)) {
+			if x != nil && (b.dep(x) && fromOutside(y) || b.dep(y) && fromOutside(x)) {
 				return true
 			}
 		}
