@@ -55,7 +55,7 @@ func (f *flow) leavesTies(call node) bool {
 			return false
 		}
 		reads := f.elementsIn(comparison)
-		if len(reads) == 0 || slices.ContainsFunc(reads, f.tellsApart) {
+		if len(reads) == 0 || slices.ContainsFunc(f.throughCopies(reads), f.tellsApart) {
 			return false
 		}
 	}
@@ -92,14 +92,32 @@ func (f *flow) elementsIn(comparison *function) []node {
 	return reads
 }
 
+// throughCopies replaces each read that only copies an element by the uses of the copy.
+func (p *program) throughCopies(reads []node) []node {
+	var found []node
+	copies := map[*types.Var]bool{}
+	for i := 0; i < len(reads); i++ {
+		switch read := reads[i]; read.ParentEdgeKind() {
+		case edge.ParenExpr_X, edge.StarExpr_X, edge.UnaryExpr_X:
+			reads = append(reads, read.Parent())
+		case edge.AssignStmt_Rhs, edge.ValueSpec_Values:
+			if v := p.assignedTo(read); !copies[v] {
+				copies[v] = true
+				reads = append(reads, p.uses[v]...)
+			}
+		default:
+			found = append(found, read)
+		}
+	}
+	return found
+}
+
 // tellsApart reports whether a comparison's read of an element can differ for any two elements.
 func (f *flow) tellsApart(read node) bool {
 	parent := read.Parent()
 	switch read.ParentEdgeKind() {
-	case edge.ParenExpr_X, edge.StarExpr_X, edge.UnaryExpr_X:
-		return f.tellsApart(parent)
-	case edge.AssignStmt_Rhs, edge.ValueSpec_Values:
-		return slices.ContainsFunc(f.uses[f.assignedTo(read)], f.tellsApart)
+	case edge.AssignStmt_Lhs:
+		return false // no read
 	case edge.IndexExpr_Index:
 		return false // ordered by what a table holds for it, as in counts[a] < counts[b]
 	case edge.CallExpr_Args:
