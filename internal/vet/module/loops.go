@@ -17,18 +17,18 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 	switch x := n.Node().(type) {
 	case *ast.RangeStmt:
 		m = n.ChildAt(edge.RangeStmt_X, -1)
-		if mapType(p.typeOf(m)) == nil || x.Key == nil {
+		if order.MapType(p.typeOf(m)) == nil || x.Key == nil {
 			return nil, m
 		}
 		f = p.newFlow(n)
 		key := n.Child(x.Key)
-		f.keys = mapKeys{of: mapType(p.typeOf(m)), variable: p.variable(key)}
+		f.keys = mapKeys{of: order.MapType(p.typeOf(m)), variable: p.variable(key)}
 		f.loop(n, order.Body{Over: x.X, Key: p.object(key)})
 	case *ast.CallExpr:
 		switch {
 		case p.isMapOrder(n):
 			f, m = p.newFlow(n), p.operands(n)[0]
-			f.keys, f.subject = mapKeys{of: mapType(p.typeOf(m))}, subjects[order.List]
+			f.keys, f.subject = mapKeys{of: order.MapType(p.typeOf(m))}, subjects[order.List]
 			f.expression(n, taint{aspect: sequence})
 		case p.calleeName(n) == "encoding/gob.Encoder.Encode":
 			f, m = p.newFlow(n), p.operands(n)[1]
@@ -46,40 +46,18 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 	return f, m
 }
 
-// isMapOrder reports whether a call returns the keys or values of a map in the map's order.
 func (p *program) isMapOrder(call node) bool {
-	switch p.calleeName(call) {
-	case "maps.Keys", "maps.Values", "maps.All", "reflect.Value.MapKeys",
-		"golang.org/x/exp/maps.Keys", "golang.org/x/exp/maps.Values",
-		"github.com/samber/lo.Keys", "github.com/samber/lo.Values":
-		return len(p.operands(call)) > 0
-	}
-	return false
-}
-
-// mapType returns the map type of t, which may be a type parameter, or nil.
-func mapType(t types.Type) *types.Map {
-	switch t := t.Underlying().(type) {
-	case *types.Map:
-		return t
-	case *types.Interface:
-		if t.NumEmbeddeds() == 1 {
-			if union, ok := t.EmbeddedType(0).(*types.Union); ok {
-				return mapType(union.Term(0).Type())
-			}
-		}
-	}
-	return nil
+	return order.ListsMap(p.info(call), call.Node().(*ast.CallExpr))
 }
 
 // holdsMap reports whether t is a map, or a struct with one in an exported field.
 func holdsMap(t types.Type) bool {
 	if fields, ok := pointee(t).Underlying().(*types.Struct); ok {
 		return slices.ContainsFunc(slices.Collect(fields.Fields()), func(field *types.Var) bool {
-			return field.Exported() && mapType(field.Type()) != nil
+			return field.Exported() && order.MapType(field.Type()) != nil
 		})
 	}
-	return mapType(pointee(t)) != nil
+	return order.MapType(pointee(t)) != nil
 }
 
 // ranged follows a value into a loop that ranges over it.
@@ -94,7 +72,7 @@ func (f *flow) ranged(loop node, t taint) (sorted bool) {
 	position, item := f.rangeVariables(loop)
 	if !t.isUnordered() {
 		t, differs := t.part(element)
-		if item == nil && t == (taint{aspect: content}) && mapType(f.info(loop).TypeOf(x.X)) != nil {
+		if item == nil && t == (taint{aspect: content}) && order.MapType(f.info(loop).TypeOf(x.X)) != nil {
 			item = position // the keys of a map count as its elements
 		}
 		return differs && item != nil && f.later(item, loop, t, x.Body.Pos())

@@ -43,8 +43,8 @@ type Result struct {
 	*effect.Info
 	Loops []*Loop // in the order of the source
 
-	// Unsure holds the other uses of a map's order that involve a call. Only the analysis of the whole
-	// module can tell whether those can be seen.
+	// Unsure holds the other uses of a map's order that the analysis of the whole module follows. Only
+	// that can tell whether they can be seen.
 	Unsure []token.Pos
 }
 
@@ -67,7 +67,7 @@ func run(pass *analysis.Pass) (any, error) {
 		ast.PreorderStack(f.Node, nil, func(n ast.Node, stack []ast.Node) bool {
 			if l := v.loop(n, stack); l != nil {
 				res.Loops = append(res.Loops, l)
-			} else if v.isUnsure(n) {
+			} else if isUnsure(v.info, n, stack) {
 				res.Unsure = append(res.Unsure, n.Pos())
 			}
 			return true
@@ -125,24 +125,6 @@ func (v *finder) loop(n ast.Node, stack []ast.Node) *Loop {
 		return v.collected(n, stack)
 	}
 	return nil
-}
-
-// isUnsure reports whether n is a call that goes over a map, or such a loop with a call in its body.
-func (v *finder) isUnsure(n ast.Node) bool {
-	switch n := n.(type) {
-	case *ast.CallExpr:
-		_, _, ok := v.overMap(n)
-		return ok || isMethod(v.info, n, "sync", "Map", "Range")
-	case *ast.RangeStmt:
-		if _, _, ok := v.overMap(n.X); ok {
-			for part := range ast.Preorder(n.Body) {
-				if _, ok := part.(*ast.CallExpr); ok {
-					return true
-				}
-			}
-		}
-	}
-	return false
 }
 
 // overMap reports whether ranging over x goes over a map, and which keys it has.
