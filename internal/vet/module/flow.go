@@ -230,6 +230,9 @@ func (f *flow) literal(n node, t taint) (sorted bool) {
 		return f.expression(literal, t.inside(element))
 	}
 	field := f.fieldOf(n)
+	if t.isUnordered() && isSet(field) {
+		return false
+	}
 	f.through(n, "field "+field.Name(), func() { sorted = f.expression(literal, t.inside(field)) })
 	return sorted
 }
@@ -331,7 +334,7 @@ func (f *flow) returned(n node, i int, t taint) {
 	if isError(from.signature.Results().At(i).Type()) || describesItself(from) {
 		return
 	}
-	if f.goesToTelemetry(from.syntax) {
+	if f.servesTelemetry(from) {
 		f.logged = true
 		return
 	}

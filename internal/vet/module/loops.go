@@ -22,13 +22,14 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 		}
 		f = p.newFlow(n)
 		key := n.Child(x.Key)
-		f.keys = mapKeys{of: order.MapType(p.typeOf(m)), variable: p.variable(key)}
+		f.keys = mapKeys{of: order.MapType(p.typeOf(m)), name: written(m), variable: p.variable(key)}
 		f.loop(n, order.Body{Over: x.X, Key: p.object(key)})
 	case *ast.CallExpr:
 		switch {
 		case p.isMapOrder(n):
 			f, m = p.newFlow(n), p.operands(n)[0]
-			f.keys, f.subject = mapKeys{of: order.MapType(p.typeOf(m))}, subjects[order.List]
+			f.keys = mapKeys{of: order.MapType(p.typeOf(m)), name: written(m)}
+			f.subject = subjects[order.List]
 			f.expression(n, taint{aspect: sequence})
 		case p.calleeName(n) == "encoding/gob.Encoder.Encode":
 			f, m = p.newFlow(n), p.operands(n)[1]
@@ -278,8 +279,7 @@ func (f *flow) fold(target node, after token.Pos) {
 // repeated follows the order into a call that is made once for each entry.
 func (f *flow) repeated(call node, roles []order.Role) {
 	passesEntry := slices.ContainsFunc(roles, func(r order.Role) bool { return r != order.Shared })
-	callsValue := f.inRoot && f.holder(first(call)) != nil // which may be the entry itself
-	if f.isTelemetry(call) || !passesEntry && !callsValue {
+	if f.isTelemetry(call) || !passesEntry && !f.runsEntry(call) {
 		return
 	}
 	if iterator := f.enclosing(call); iterator != nil && f.yields(iterator, call) {
@@ -303,6 +303,14 @@ func (f *flow) repeated(call node, roles []order.Role) {
 		}
 		f.enter(call, callee, func() { f.repeatedBody(callee, body) })
 	}
+}
+
+// runsEntry reports whether a call in a root is one of a function value, or lies below one. That
+// value may be the entry itself.
+func (f *flow) runsEntry(call node) bool {
+	callsValue := func(call node) bool { return f.holder(first(call)) != nil }
+	below := slices.ContainsFunc(f.frames, func(outer frame) bool { return callsValue(outer.call) })
+	return f.inRoot && (callsValue(call) || below)
 }
 
 // yields reports whether fn is an iterator, and call is a call of its yield function.

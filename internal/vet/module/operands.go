@@ -84,8 +84,10 @@ func (f *flow) external(call node, fn *types.Func, i int, t taint) (sorted bool)
 	if _, inPlace := effect.Sorts(fn); inPlace && !hasValue(fn) {
 		return false
 	}
-	if destination, ok := filledOperand(fn); ok && destination != i && destination < len(operands) {
-		f.storeThrough(operands[destination], taint{aspect: content}, call.Node().End())
+	if destination, ok := filledOperand(fn); ok && destination < len(operands) {
+		if destination != i {
+			f.storeThrough(operands[destination], taint{aspect: content}, call.Node().End())
+		}
 		return false
 	}
 	standard := fn.Pkg() == nil || isStandard(fn)

@@ -14,6 +14,7 @@ import (
 // A mapKeys describes the keys of a map, which are the one thing known to differ among its entries.
 type mapKeys struct {
 	of       *types.Map // nil if the order is not a map's
+	name     string     // the map as it is written, or ""
 	variable *types.Var // of the loop over the map, or nil
 }
 

@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ast/edge"
 
@@ -17,7 +16,7 @@ func (f *flow) store(target node, t taint, after token.Pos) {
 	v := f.variable(target)
 	switch {
 	case f.sink != nil || isError(f.typeOf(target)) || written(target) == "_":
-	case t.isUnordered() && qualified(f.object(target)) == "os/exec.Env": // a set of variables
+	case t.isUnordered() && isSet(f.object(target)):
 	case v != nil && isIdent(target) && !isGlobal(v):
 		f.later(v, target, t, after)
 	case f.isField(target):
@@ -26,6 +25,9 @@ func (f *flow) store(target node, t taint, after token.Pos) {
 		f.storeThrough(target, t, after)
 	}
 }
+
+// isSet reports whether a field holds a list whose order means nothing: the Env of an exec.Cmd.
+func isSet(field types.Object) bool { return qualified(field) == "os/exec.Env" }
 
 func (p *program) isField(n node) bool { return p.holder(n) != nil && p.holder(n).IsField() }
 
@@ -191,7 +193,7 @@ func (f *flow) later(v *types.Var, near node, t taint, after token.Pos) (sorted 
 func (f *flow) scan(uses []node, t taint) (ended, sorted bool) {
 	var skipTo token.Pos
 	for i, use := range uses {
-		if use.Node().Pos() < skipTo || t.isUnordered() && isShort(use) {
+		if use.Node().Pos() < skipTo || t.isUnordered() && f.isShort(use) {
 			continue
 		}
 		replaced := isReplaced(use)
@@ -215,21 +217,6 @@ func (f *flow) scan(uses []node, t taint) (ended, sorted bool) {
 		skipTo = branch.Node().End()
 	}
 	return false, false
-}
-
-// isShort reports whether a use of a list is below a test that it has one element at most.
-func isShort(list node) bool {
-	for outer := range list.Enclosing() {
-		if outer.ParentEdgeKind() != edge.IfStmt_Body {
-			continue
-		}
-		condition := types.ExprString(outer.Parent().Node().(*ast.IfStmt).Cond)
-		test, isLength := strings.CutPrefix(condition, "len("+written(list)+") ")
-		if isLength && slices.Contains([]string{"== 0", "== 1", "<= 1", "< 1", "< 2"}, test) {
-			return true
-		}
-	}
-	return false
 }
 
 func isReplaced(use node) bool {

@@ -67,6 +67,16 @@ func (p *program) goesToTelemetry(n node) bool {
 	return n.ParentEdgeKind() == edge.CallExpr_Args && p.isTelemetry(n.Parent())
 }
 
+// servesTelemetry reports whether a function is only handed to telemetry, as the value of a gauge is.
+func (p *program) servesTelemetry(f *function) bool {
+	if f.object == nil {
+		return p.goesToTelemetry(f.syntax)
+	}
+	values := p.asValue[f.object]
+	goesElsewhere := func(value node) bool { return !p.goesToTelemetry(value) }
+	return len(f.callers) == 0 && len(values) > 0 && !slices.ContainsFunc(values, goesElsewhere)
+}
+
 // logMethod matches the names of a logger's methods, and captures the level.
 var logMethod = regexp.MustCompile(`^(?i:(trace|debug|info|notice|warn|error|fatal|print|log)(?:ing)?(?:f|w|ln|context|ctx)?|with\w*)$`)
 
@@ -139,7 +149,12 @@ func (p *program) onlyReports(n node, depth int) bool {
 			if len(x.Results) > 0 || !n.Contains(p.enclosing(statement).syntax) {
 				return false
 			}
-		case *ast.SendStmt, *ast.BranchStmt:
+		case *ast.SendStmt:
+			_, isCall := x.Value.(*ast.CallExpr)
+			if !isCall || !p.isTelemetry(statement.Child(x.Value)) {
+				return false
+			}
+		case *ast.BranchStmt:
 			return false
 		}
 	}

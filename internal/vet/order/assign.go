@@ -127,6 +127,9 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 	if s.Tok != token.ASSIGN { // an operator
 		switch {
 		case keyed:
+			if b.tracing() {
+				b.partial = append(b.partial, write{l, p.block})
+			}
 		case s.Tok == token.QUO_ASSIGN || s.Tok == token.REM_ASSIGN || s.Tok == token.SHL_ASSIGN || s.Tok == token.SHR_ASSIGN:
 			b.carryIf(b.dep(r), Fold, l, "it divides or shifts "+name)
 		case isString(info.TypeOf(l)):
