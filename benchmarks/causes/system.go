@@ -13,6 +13,7 @@ import (
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 )
 
 // A system is a cluster test of a public program.
@@ -80,7 +81,7 @@ func (s *system) causeOf(f event.Failure) string {
 			return l.Name
 		}
 	}
-	return "unlabelled: " + event.Gist(f.Message)
+	return "unlabelled: " + cause.Gist(f.Message)
 }
 
 // tables returns the totals of the systems, and the rates of their causes with the rarest first.

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/merge"
 )
 
 // runNewTest runs go test. If there are secrets, it hides them in the output and in the report files.
@@ -35,13 +35,21 @@ func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passe
 
 	output, err := os.ReadFile(log.Name())
 	fmt.Fprintf(stdout, "%s", output)
-	for entry, readErr := range report.Read(results) {
-		err = errors.Join(err, readErr)
-		if entry.Report != nil && entry.Report.File != "" {
-			err = errors.Join(err, c.hideInReports(filepath.Dir(entry.Report.File)))
+	return passed, errors.Join(err, c.hideInResults(results.Name()), log.Close(), results.Close())
+}
+
+// hideInResults filters the report files that some results name.
+func (c *initCommand) hideInResults(path string) error {
+	results, err := merge.Read([]string{path})
+	if err != nil {
+		return err
+	}
+	for _, row := range results.OfCommand().Causes() {
+		if file := row.Reports[0].File; file != "" {
+			err = errors.Join(err, c.hideInReports(filepath.Dir(file)))
 		}
 	}
-	return passed, errors.Join(err, log.Close(), results.Close())
+	return err
 }
 
 // hideInReports filters the reports in a directory. The results name only one for each failure.

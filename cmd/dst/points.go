@@ -7,16 +7,14 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/merge"
 	"github.com/dstkit/dst/internal/report/page"
 )
 
@@ -39,9 +37,13 @@ func runPoints(args []string, stdout, stderr io.Writer) error {
 	case fs.NArg() == 0 || slices.ContainsFunc(fs.Args(), func(arg string) bool { return strings.HasPrefix(arg, "-") }):
 		return gocmd.UsageError("points: expected flags, and then the files that dst test -dst.points -dst.json=FILE wrote")
 	}
+	results, err := merge.Read(fs.Args())
+	if err != nil {
+		return fmt.Errorf("points: %w", err)
+	}
 	merged := pointsByTest{}
-	for _, path := range fs.Args() {
-		if err := merged.read(path); err != nil {
+	for _, f := range results.Files {
+		if err := merged.add(f); err != nil {
 			return fmt.Errorf("points: %w", err)
 		}
 	}
@@ -73,45 +75,28 @@ type sweepID struct {
 // pointsByTest holds the points of the results that were read.
 type pointsByTest map[sweepID]*report.Points
 
-// read merges the points of a results stream.
-func (m pointsByTest) read(path string) error {
-	f, err := limit.Results.Open(path)
-	if err != nil {
-		return err
+// add merges the points of a file.
+func (m pointsByTest) add(f *merge.File) error {
+	switch {
+	case len(f.Damaged) > 0:
+		return fmt.Errorf("%s is truncated or damaged in line %d; copy it again, or rerun its sweep", f.Path, f.Damaged[0])
+	case f.Entries == 0:
+		return fmt.Errorf("%s: expected the results of dst test -dst.json, found none", f.Path)
+	case len(f.Running) > 0:
+		return fmt.Errorf("%s is truncated during the sweep of %s; copy it again, or rerun the sweep", f.Path, text.OneLine(f.Running[0]))
+	case len(f.Points) == 0:
+		return fmt.Errorf("%s: expected fault points, found none; run dst test with -dst.points and -dst.json", f.Path)
 	}
-	defer func() { _ = f.Close() }() // it is only read
-	entries, found, running := 0, false, map[string]bool{}
-	entry := limit.ResultsLine.Reader(text.Decoded(limit.Results.Reader(f)))
-	for e, err := range report.Read(entry) {
-		entry.Reset()
-		entries++
-		name := text.OneLine(e.Package + " " + e.Test)
-		_, unreadable := errors.AsType[*fs.PathError](err)
-		switch {
-		case unreadable:
-			return fmt.Errorf("cannot read %s: %w", path, err)
-		case errors.Is(err, io.ErrUnexpectedEOF):
-			return fmt.Errorf("%s is truncated in entry %d; copy it again, or rerun its sweep", path, entries)
-		case err != nil:
-			return fmt.Errorf("%s: expected the results of dst test -dst.json, but entry %d is invalid: %w", path, entries, err)
-		case e.Started != nil:
-			running[name] = true
-		case e.Sweep != nil:
-			delete(running, name)
-		case e.Points != nil:
-			id := sweepID{e.Package, e.Test, e.Points.Call}
-			found, m[id] = true, cmp.Or(m[id], &report.Points{Call: id.call})
-			if err := m[id].Merge(e.Points); errors.Is(err, report.ErrCountedTwice) {
-				return fmt.Errorf("%s: %s: %w; name each shard once, run shards with -dst.seeds, and remove old results first, since -dst.json appends", path, name, err)
-			} else if err != nil {
-				return fmt.Errorf("%s: %s: %w", path, name, err)
-			}
+	for _, e := range f.Points {
+		id := sweepID{e.Package, e.Test, e.Points.Call}
+		m[id] = cmp.Or(m[id], &report.Points{Call: id.call})
+		err := m[id].Merge(e.Points)
+		if errors.Is(err, report.ErrCountedTwice) {
+			err = fmt.Errorf("%w; name each shard once, run shards with -dst.seeds, and remove old results first, since -dst.json appends", err)
 		}
-	}
-	if len(running) > 0 {
-		return fmt.Errorf("%s is truncated during the sweep of %s; copy it again, or rerun the sweep", path, slices.Min(slices.Collect(maps.Keys(running))))
-	} else if !found {
-		return fmt.Errorf("%s: expected fault points, found none; run dst test with -dst.points and -dst.json", path)
+		if err != nil {
+			return fmt.Errorf("%s: %s: %w", f.Path, text.OneLine(e.Package+" "+e.Test), err)
+		}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -12,14 +13,15 @@ import (
 
 	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/hunt"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/merge"
 	"github.com/dstkit/dst/internal/report/sarif"
 )
 
-const reportHelp = `Each file holds the results of dst test -dst.json=FILE, usually those of one shard, or a log
-with those of -dst.json=-. A seed counts once, however often it ran.
+const reportHelp = `Each file holds the results of dst test -dst.json=FILE or of dst hunt -json, usually those of one
+shard, or a log with those of -dst.json=-. A seed counts once, however often it ran.
 
 	-html=FILE      write a page, and beside it one for each cause
 	-junit=FILE     write JUnit XML
@@ -86,7 +88,7 @@ func parseReport(args []string) (*reportCommand, error) {
 	}
 	switch {
 	case len(c.files) == 0 || slices.ContainsFunc(c.files, func(arg string) bool { return strings.HasPrefix(arg, "-") }):
-		return nil, errors.New("expected flags, and then the files that dst test -dst.json=FILE wrote")
+		return nil, errors.New("expected flags, and then the files that dst test -dst.json=FILE or dst hunt -json wrote")
 	case *failOn != "any" && !c.onlyNew:
 		return nil, fmt.Errorf("expected -fail-on=any or -fail-on=new, found %q", *failOn)
 	case c.onlyNew && c.earlier == "":
@@ -107,8 +109,12 @@ func (c *reportCommand) run(stdout io.Writer) (*report.Overview, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := results.Overview()
-	if err := c.compare(o); err != nil {
+	hunts, err := hunt.Merge(results.Files)
+	if err != nil {
+		return nil, err
+	}
+	o, err := c.overview(results, hunts)
+	if err != nil {
 		return nil, err
 	}
 	switch {
@@ -129,26 +135,33 @@ func (c *reportCommand) run(stdout io.Writer) (*report.Overview, error) {
 	if c.html != "" && pageErr == nil {
 		fmt.Fprintln(stdout, "page:", c.html)
 	}
+	run := ci.Merged(o, sarif.Repository(dir), c.fails)
+	hunts.AddFindings(run, cmp.Or(gocmd.Enclosing(dir, "go.mod"), dir), c.fails)
 	return o, errors.Join(err, saveErr, pageErr,
-		writeReports(ci.Merged(o, sarif.Repository(dir), c.fails), c.junit, c.sarif, secret.Set{}),
+		writeReports(run, c.junit, c.sarif, secret.Set{}),
 		writeReport(c.json, func(w io.Writer) error { return merge.WriteOverview(w, o) }),
 		appendSummary(c.markdown, o))
 }
 
 func (c *reportCommand) fails(r *report.Row) bool { return !c.onlyNew || r.IsNew() }
 
-// compare applies -earlier. The first run of a job has no such report.
-func (c *reportCommand) compare(o *report.Overview) error {
+// overview merges the sweeps and the hunts, and applies -earlier. The first run of a job has no such report.
+func (c *reportCommand) overview(results *merge.Results, hunts *hunt.Merged) (*report.Overview, error) {
 	if c.earlier == "" {
-		return nil
+		return hunts.AddTo(results.Overview()), nil
 	}
 	earlier, err := merge.ReadOverview(c.earlier)
-	if errors.Is(err, fs.ErrNotExist) {
-		o.Notices = append(o.Notices, report.Remark{Message: c.earlier + " does not exist, so every cause is new"})
+	isFirst := errors.Is(err, fs.ErrNotExist)
+	if isFirst {
 		earlier = new(report.Overview)
 	} else if err != nil {
-		return err
+		return nil, err
+	}
+	results.Recall(earlier)
+	o := hunts.AddTo(results.Overview())
+	if isFirst {
+		o.Notices = append(o.Notices, report.Remark{Message: c.earlier + " does not exist, so every cause is new"})
 	}
 	merge.Compare(o, earlier)
-	return nil
+	return o, nil
 }

@@ -15,7 +15,9 @@ import (
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/report/merge"
 	"github.com/dstkit/dst/internal/report/sarif"
 	"github.com/dstkit/dst/internal/rerun"
 )
@@ -35,9 +37,6 @@ func runTest(args []string, stderr io.Writer) error {
 	if !own.Has("junit", "sarif") {
 		return testAndRecord(own, line, args, stderr)
 	}
-	if os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
-		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
-	}
 	dir, err := os.Getwd()
 	if err != nil {
 		return err
@@ -47,15 +46,27 @@ func runTest(args []string, stderr io.Writer) error {
 		return err
 	}
 	defer func() { _, _ = stream.Close(), os.Remove(stream.Name()) }() // a leftover is harmless
-	write := func(status error) error {
-		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), own.Value("junit"), own.Value("sarif"), secret.Set{})
-	}
-	// Writing first ensures that an earlier run's reports do not survive if this process is killed.
 	path, err := filepath.Abs(stream.Name())
-	if err = errors.Join(err, write(errors.New("it did not finish")), os.Setenv("DST_JSON", path)); err != nil {
+	if err != nil {
 		return err
 	}
-	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
+	write := func(status error) error {
+		results, err := merge.Read([]string{path})
+		if err != nil {
+			return err
+		}
+		run := ci.OfTest(results.OfCommand(), sarif.Repository(dir), status)
+		return writeReports(run, own.Value("junit"), own.Value("sarif"), secret.Set{})
+	}
+	variable := report.CopyVariable
+	if streamOf(line) == "" {
+		variable = "DST_JSON"
+	}
+	// Writing first ensures that an earlier run's reports do not survive if this process is killed.
+	if err = errors.Join(write(errors.New("it did not finish")), os.Setenv(variable, path)); err != nil {
+		return err
+	}
+	// go test does not take sweeps that write results from its cache.
 	status := testAndRecord(own, line, args, stderr)
 	return cmp.Or(write(status), status)
 }

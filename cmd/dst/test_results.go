@@ -26,10 +26,15 @@ type recording struct {
 	watch    gocmd.Watch
 }
 
+// streamOf returns the value of -dst.json, or "".
+func streamOf(line gocmd.Line) string {
+	return cmp.Or(line.BinaryFlags().Value("dst.json"), os.Getenv("DST_JSON"))
+}
+
 // testAndRecord is like testWithRaces, but completes the results if there are any.
 func testAndRecord(own gocmd.Flags, line gocmd.Line, args []string, stderr io.Writer) error {
 	flags := line.BinaryFlags()
-	stream := cmp.Or(flags.Value("dst.json"), os.Getenv("DST_JSON"))
+	stream := streamOf(line)
 	if stream == "" || flags.Has("dst.diagnose") || os.Getenv("DST_DIAGNOSE") != "" {
 		return testWithRaces(args, stderr, nil)
 	}

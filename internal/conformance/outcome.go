@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/tests/child"
 )
 
 // An Outcome is what became of a test.
@@ -69,7 +70,7 @@ var (
 // read returns the run of the named test, given the output and the results stream of its process.
 func read(name, output string, stream io.Reader, failed bool) *run {
 	seed := new(report.Seed)
-	for e := range report.Read(stream) { // a process that crashed has no result
+	for e := range child.Entries(stream) { // a process that crashed has no result
 		seed = cmp.Or(e.Ended, seed)
 	}
 	r := &run{outcome: None, output: output, fingerprint: fmt.Sprintf("%#x", seed.Fingerprint), steps: int(seed.Steps), virtual: seed.Elapsed}

@@ -14,6 +14,8 @@ type Budget struct {
 	// the machine. Runs that spare cores make ahead of need count only once they are needed.
 	CPU time.Duration
 
+	Fruitless int // see [shrink.Limit]
+
 	Turn  Turn
 	Tight bool // the time may not suffice for the diagnoses that follow
 }
@@ -28,19 +30,6 @@ const (
 	Closing                 // it explains the run of its checkpoint, without a further search
 )
 
-// fruitlessRuns returns the value of [shrink.Limit.Fruitless].
-func (c *Case) fruitlessRuns() int {
-	switch {
-	case c.Budget.Turn == Only && c.Budget.CPU == 0: // the user has given it a time
-		return 0
-	case c.Budget.Turn == Provisional && c.Checkpoint == nil:
-		return searchRuns / 5
-	case c.Budget.Turn == Provisional || c.Budget.Tight:
-		return searchRuns / 2
-	}
-	return searchRuns
-}
-
 // A cheap seed gets the CPU time of allowanceRuns runs, within limits.
 const (
 	allowanceRuns = 300
@@ -49,7 +38,7 @@ const (
 
 // A slow seed gets these numbers of reruns, even after its allowance is spent.
 const (
-	searchRuns   = 150 // in all, or see Case.fruitlessRuns
+	searchRuns   = 150 // in all, or see Budget.Fruitless
 	timingRuns   = 12
 	evidenceRuns = 40
 	closingRuns  = 5 // for the comparison with a passing run, and the script

@@ -8,18 +8,19 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 )
 
-// cause returns what the minimized run has in common with others of its bug, or nil if it still has
+// requirements returns what the minimized run has in common with others of its bug, or nil if it still has
 // too many faults to tell.
-func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
+func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	if !q.minimized || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
 		return nil
 	}
-	c := new(report.Cause)
+	c := new(cause.Requirements)
 	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
 	families := injected | scriptedFamilies(d.Evidence)
 	for _, v := range d.Evidence {
@@ -38,16 +39,16 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	}
 	c.Line = cmp.Or(c.Line, interruptedLine(d.Evidence))
 	if len(q.failure.Stack) == 0 || c.Line != "" { // many panics at different lines have one text
-		c.Error = q.failure.LastError()
+		c.Error = cause.LastError(&q.failure)
 	}
-	for family := point.Family(1); family <= families; family <<= 1 {
+	for family := range families.Each() {
 		need := point.Need{Family: family}
 		if family != point.Crashes || c.Line == "" { // any crash can interrupt the update of a file
 			need.Point = q.pointOf(family)
 		}
-		if families&family == point.CustomFaults {
+		if family == point.CustomFaults {
 			c.Faults = q.withCustomFaults(c.Faults)
-		} else if families&family != 0 {
+		} else {
 			c.Faults = c.Faults.With(need)
 		}
 	}

@@ -159,7 +159,7 @@ func Diagnose(c Case) (*Result, error) {
 	d := q.conclude()
 	d.Minimized = q.shown.Fingerprint() != c.Failed.Fingerprint()
 	d.Later = q.shown.Failures[1:]
-	d.Cause = q.cause(d)
+	d.Cause = q.requirements(d)
 	q.allow(1, q.search.Runs+closingRuns)
 	q.compare(d)
 	q.offerScenario(d)

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/sched"
 )
 
 // drawnDisturbances names the effects of random decisions, other than the faults of Chaos and power losses.
-var drawnDisturbances = map[sched.Choice]report.Disturbance{
+var drawnDisturbances = map[sched.Choice]cause.Disturbance{
 	sched.ChooseLatency:    "packet latency",
 	sched.ChooseLoss:       "packet loss",
 	sched.ChooseBurst:      "packet loss",
@@ -28,12 +29,12 @@ var drawnDisturbances = map[sched.Choice]report.Disturbance{
 	sched.ChooseQuirk:      "quirk",
 }
 
-func familyName(f point.Family) report.Disturbance {
-	return report.Disturbance(point.Need{Family: f}.String())
+func familyName(f point.Family) cause.Disturbance {
+	return cause.Disturbance(point.Need{Family: f}.String())
 }
 
 // scriptedDisturbance names an injection, or returns "" if it is not the test's own.
-func scriptedDisturbance(in *event.Injection) report.Disturbance {
+func scriptedDisturbance(in *event.Injection) cause.Disturbance {
 	switch {
 	case in.Fault == nil || in.Fault.Kind != event.Script:
 		return ""
@@ -48,7 +49,7 @@ func scriptedDisturbance(in *event.Injection) report.Disturbance {
 }
 
 // addDisturbances adds to a cause what the evidence names, and the cause's faults do not.
-func addDisturbances(c *report.Cause, evidence []report.Evidence) {
+func addDisturbances(c *cause.Requirements, evidence []report.Evidence) {
 	for _, v := range evidence {
 		named := slices.ContainsFunc(c.Faults, func(n point.Need) bool { return familyName(n.Family) == v.Disturbance })
 		switch {

@@ -87,7 +87,7 @@ func (q *inquiry) minimize() {
 	s := &q.search
 	s.Expired = false
 	q.allow(searchShare, searchRuns)
-	s.Limit.Fruitless = q.fruitlessRuns()
+	s.Limit.Fruitless = q.Budget.Fruitless
 	if q.Budget.Turn == Closing {
 		s.GiveUp()
 	}

@@ -2,7 +2,6 @@ package event
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -56,7 +55,7 @@ type Failure struct {
 	Loop []Frame `json:"-"`
 
 	// Recovered reports that the program has recovered from the panic.
-	Recovered bool `json:"-"`
+	Recovered bool `json:"recovered,omitempty"`
 
 	// Grade decides whether the failure counts in a control run.
 	Grade Grade `json:"-"`
@@ -116,7 +115,10 @@ type Key struct {
 	Name  string      `json:"name,omitempty"`
 }
 
-// Identity returns the line by which failures are compared.
+// NamesPlace reports whether the message starts with the place. That of a hang does not.
+func (f *Failure) NamesPlace() bool { return strings.HasPrefix(f.Message, f.Place.String()+": ") }
+
+// Identity returns the first line of Brief, or else of Message.
 func (f *Failure) Identity() string {
 	line, _, _ := strings.Cut(cmp.Or(f.Brief, f.Message), "\n")
 	return line
@@ -167,22 +169,6 @@ func Shape(message string) string {
 		}
 	}
 	return strings.Join(shape, " ")
-}
-
-// tally matches a remark such as "(6 are missing in all)", which a smaller run may lack.
-var tally = regexp.MustCompile(`(?m) \(\d+ [a-z ]+\)$`)
-
-// Gist returns the leading words of a message's [Shape], without short ones, which tend to be names.
-// One check may report several errors, and minimization must not turn one of them into another.
-func Gist(message string) string {
-	const most = 16
-	var gist []string
-	for word := range strings.FieldsSeq(Shape(tally.ReplaceAllString(message, ""))) {
-		if len(word) > 2 && len(gist) < most && !slices.Contains(gist, word) {
-			gist = append(gist, word)
-		}
-	}
-	return strings.Join(gist, " ")
 }
 
 // Words splits a user's text into names and values, such as "key-17".

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -24,7 +25,7 @@ type campaign struct {
 
 	mu          sync.Mutex
 	totals      FaultTotals
-	confirmed   map[string]bool            // causes
+	confirmed   map[cause.Symptom]bool
 	unconfirmed map[suspicion]confirmation // whose experiments got no verdict
 	shown       time.Time                  // progress
 }
@@ -43,13 +44,13 @@ type faultRecord struct {
 // A suspicion is the cause of a sighting in one test.
 type suspicion struct {
 	subject *subject
-	cause   string
+	cause   cause.Symptom
 }
 
 // huntFaults tries the fault points of the tests that have passed, until timed ends. Runs that have
 // begun then go on, unless ctx ends.
 func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*subject) *faultRecord {
-	c := &campaign{subjects: all, duplicates: settings.Duplicates, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
+	c := &campaign{subjects: all, duplicates: settings.Duplicates, confirmed: map[cause.Symptom]bool{}, unconfirmed: map[suspicion]confirmation{}}
 	var rules []onefault.Test
 	for _, s := range c.subjects {
 		rules = append(rules, s.rules)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
@@ -87,7 +88,9 @@ func (t *Test) confirm(ctx context.Context, end time.Time) {
 				t.lost = fmt.Sprintf("cannot run seed %d again: %v", s.number, err)
 				return
 			}
-			same := func(r wire.Case) bool { return r.Name == s.Name && r.Failure != nil && cause(r.Failure) == c.cause }
+			same := func(r wire.Case) bool {
+				return r.Name == s.Name && r.Failure != nil && cause.AtLine(r.Failure) == c.symptom
+			}
 			if c.reproduced = slices.ContainsFunc(again.results(t.name), same); again.fingerprint != s.fingerprint {
 				c.diverged = true
 				c.Notes = []string{"Runs of one seed differ, so the rerun may pass. Look for state that outlives a run, or an address used as a number (dstvet -sim)."}

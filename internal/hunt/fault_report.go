@@ -25,7 +25,7 @@ import (
 func faultFindings(ctx context.Context, all []sighting) (findings []*ci.Finding) {
 	var leading []func()
 	for _, x := range all {
-		i := slices.IndexFunc(findings, func(f *ci.Finding) bool { return f.Site == x.Cause() })
+		i := slices.IndexFunc(findings, func(f *ci.Finding) bool { return f.Site == x.Site() })
 		o := x.occurrence()
 		if i < 0 {
 			i, findings = len(findings), append(findings, x.finding())
@@ -42,7 +42,7 @@ func faultFindings(ctx context.Context, all []sighting) (findings []*ci.Finding)
 
 func (x sighting) finding() *ci.Finding {
 	p := x.subject.pkg
-	f := &ci.Finding{Cause: x.failure().Message, ID: x.Cause(), Site: x.Cause()}
+	f := &ci.Finding{Cause: x.failure().Message, ID: x.Site(), Site: x.Site()}
 	if f.File, f.Line = p.relative(x.Line.File), x.Line.Line; f.File == "" {
 		f.File, f.Line = p.find(x.subject.name)
 	}
@@ -137,7 +137,7 @@ func (x sighting) occurrence() *ci.Occurrence {
 		Rerun: s.pkg.rerunFault(s.request(), x.fault),
 	}}
 	// Which tests show a cause depends on the time that the hunt had.
-	o.Entry = canonical(strings.Join([]string{faultRule, "*", "*", x.Cause()}, " "))
+	o.Entry = canonical(strings.Join([]string{faultRule, "*", "*", x.Site()}, " "))
 	return o
 }
 

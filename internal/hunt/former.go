@@ -14,7 +14,7 @@ import (
 // failures elsewhere, and found files by base name.
 func (c *tally) formerFinding() *ci.Finding {
 	p, failure := c.test.pkg, *cmp.Or(c.samples[0].Former, c.samples[0].Failure)
-	if namesPlace(&failure) {
+	if failure.NamesPlace() {
 		failure.Place.File = p.fileNamed(filepath.Base(failure.Place.File))
 	}
 	return p.finding(c.Test, &failure)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -147,8 +148,8 @@ func culprit(f *ci.Finding) string {
 	o := f.Tests[0]
 	if d := o.Diagnosis; d != nil && d.Leads && d.Evidence[0].Places != nil && !slices.Contains(d.Evidence[0].Places, "") {
 		return fmt.Sprint(d.Evidence[0].Places)
-	} else if namesPlace(&o.Failures[0]) {
-		return cause(&o.Failures[0])
+	} else if o.Failures[0].NamesPlace() {
+		return cause.AtLine(&o.Failures[0]).String()
 	}
 	return ""
 }
@@ -175,10 +176,10 @@ func (r *Result) lack(f *ci.Finding) string {
 	case strings.Contains(f.Cause, " exist") && slices.ContainsFunc(n.Contacts, func(c wire.Contact) bool { return c.Kind == wire.Undefined }):
 		return "no schema"
 	}
-	if _, message, _ := strings.Cut(f.Cause, ": "); namesPlace(&o.Failures[0]) && len(strings.Fields(message)) >= telling {
+	if _, message, _ := strings.Cut(f.Cause, ": "); o.Failures[0].NamesPlace() && len(strings.Fields(message)) >= telling {
 		return message
 	}
-	return cause(&o.Failures[0])
+	return cause.AtLine(&o.Failures[0]).String()
 }
 
 // telling is the number of words from which a message says more than that a check has failed.

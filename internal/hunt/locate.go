@@ -14,16 +14,17 @@ import (
 	"github.com/dstkit/dst/internal/base/gosource"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report/ci"
 )
 
 // finding returns the finding for a failure, named in ways that survive edits elsewhere in the file.
 // A failure with no line in the module is placed at its test and named by its message.
 func (p *pkg) finding(test string, failure *event.Failure) *ci.Finding {
-	f := &ci.Finding{Cause: failure.Message, Site: number.ReplaceAllString(failure.Identity(), "#")}
+	f := &ci.Finding{Cause: failure.Message, Site: cause.WithoutNumbers(failure)}
 	f.ID = p.ImportPath + ": " + f.Site
 	f.File, f.Line = p.find(test)
-	if namesPlace(failure) {
+	if failure.NamesPlace() {
 		p.locate(f, failure.Place.File, failure.Place.Line)
 	}
 	f.Artifact = p.root.Artifact(filepath.Join(p.Module.Dir, f.File))

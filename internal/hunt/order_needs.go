@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/shrink"
@@ -60,16 +61,16 @@ func (n *needSearch) search(ctx context.Context) {
 				}
 			}
 		}
-		fatal := map[string]bool{} // by cause
+		fatal := map[cause.Symptom]bool{}
 		for _, s := range together {
 			for _, c := range s.Cases {
 				if c.Fatal && c.Failure != nil {
-					fatal[cause(c.Failure)] = true
+					fatal[cause.AtLine(c.Failure)] = true
 				}
 			}
 		}
 		tests = slices.DeleteFunc(tests, func(t *Test) bool {
-			return slices.ContainsFunc(t.failures, func(c *tally) bool { return fatal[c.cause] })
+			return slices.ContainsFunc(t.failures, func(c *tally) bool { return fatal[c.symptom] })
 		})
 		if !slices.ContainsFunc(tests, func(t *Test) bool { return len(pending(t)) > 0 }) {
 			return

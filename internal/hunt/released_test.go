@@ -64,7 +64,7 @@ func TestReleasedBaselineOfRequests(t *testing.T) {
 	}
 }
 
-// No command reads the JSON of a hunt, but users' programs do. A value that does not survive
+// Users' programs read the JSON of a hunt. A value that does not survive
 // decoding and encoding belongs to a field that was removed, renamed or given another type.
 func TestReleasedJSON(t *testing.T) {
 	for _, name := range []string{"v1-tests.json", "v1-faults.json", "v1-requests.json"} {

@@ -131,17 +131,19 @@ const (
 )
 
 const (
-	raceRule    = "race"
-	timingRule  = "timing"
-	clockRule   = "clock"
-	faultRule   = "fault"
-	requestRule = "request" // its warnings have a rule of their own, but the same kind of entry
+	flakyRule     = "flaky"
+	simulatedRule = "simulated"
+	raceRule      = "race"
+	timingRule    = "timing"
+	clockRule     = "clock"
+	faultRule     = "fault"
+	requestRule   = "request" // its warnings have a rule of their own, but the same kind of entry
 )
 
 // kinds returns the lists of findings. Baselines name a kind by its rule's ID.
 func (r *Report) kinds() []ci.Kind {
 	return []ci.Kind{
-		{Findings: r.Flaky, Rule: sarif.Rule{ID: "flaky", Level: sarif.Error, URL: manual, Title: "A test fails under some seeds",
+		{Findings: r.Flaky, Rule: sarif.Rule{ID: flakyRule, Level: sarif.Error, URL: manual, Title: "A test fails under some seeds",
 			Help: "The test passes under some seeds and fails reproducibly under others, so the test or the code depends on " +
 				"goroutine order, random numbers, map order or the time. The command in the message reproduces the failure."}},
 		{Findings: r.Races, Rule: sarif.Rule{ID: raceRule, Level: sarif.Error, URL: manual, Title: "A test has a data race",
@@ -169,7 +171,7 @@ func (r *Report) kinds() []ci.Kind {
 				"or only when it started before some date. Read the clock once, or inject it. The command in the message reproduces the failure."}},
 		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
 		{Findings: r.RequestsUnconfirmed, Prefix: "not confirmed: ", Rule: sarif.Rule{ID: requestRule + "-unconfirmed"}},
-		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
+		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: simulatedRule}},
 	}
 }
 

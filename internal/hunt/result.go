@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -240,4 +241,4 @@ func (r *Result) addFindings(t *Test, shared sharedKinds) {
 }
 
 // key is equal for the occurrences of one finding.
-func key(o *ci.Occurrence) string { return o.Package + " " + cause(&o.Failures[0]) }
+func key(o *ci.Occurrence) string { return o.Package + " " + cause.AtLine(&o.Failures[0]).String() }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/sched"
@@ -73,7 +74,7 @@ func (s *seed) failedTests() (names []string) {
 // former returns the [wire.Case.Former] of the first failure.
 func (s *seed) former() *event.Failure {
 	for _, c := range s.Cases {
-		if c.Failure != nil && cause(c.Failure) == cause(s.failure) {
+		if c.Failure != nil && cause.AtLine(c.Failure) == cause.AtLine(s.failure) {
 			return c.Former
 		}
 	}

@@ -2,12 +2,12 @@ package hunt
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/sched"
@@ -38,7 +38,7 @@ func falseFirst(a, b bool) int {
 type tally struct {
 	ci.Occurrence
 	test       *Test
-	cause      string
+	symptom    cause.Symptom
 	samples    []sample // one for each seed; the first has the shortest stalls
 	always     bool     // no seed avoids a failure
 	reproduced bool
@@ -46,26 +46,12 @@ type tally struct {
 	doubtful   bool // it failed only in a group, but too rarely to blame the order
 }
 
-var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
-
-// cause returns the key by which failures are grouped: the place, or the message without numbers.
-// Baselines depend on it, so it cannot be [event.Failure.Key].
-func cause(f *event.Failure) string {
-	if namesPlace(f) {
-		return f.Place.String() + ": " + f.Place.File
-	}
-	return number.ReplaceAllString(f.Identity(), "#")
-}
-
-// namesPlace reports whether a failure's message starts with its place. That of a hang does not.
-func namesPlace(f *event.Failure) bool { return strings.HasPrefix(f.Message, f.Place.String()+": ") }
-
 // count adds a sample to the tally of the named case and the sample's cause in a list.
 func (t *Test) count(list *[]*tally, name string, s sample) *tally {
-	key, subtest := cause(s.Failure), strings.TrimPrefix(strings.TrimPrefix(name, t.name), "/")
-	i := slices.IndexFunc(*list, func(c *tally) bool { return c.Subtest == subtest && c.cause == key })
+	key, subtest := cause.AtLine(s.Failure), strings.TrimPrefix(strings.TrimPrefix(name, t.name), "/")
+	i := slices.IndexFunc(*list, func(c *tally) bool { return c.Subtest == subtest && c.symptom == key })
 	if i < 0 {
-		c := &tally{test: t, cause: key}
+		c := &tally{test: t, symptom: key}
 		c.Package, c.Test, c.Subtest = t.pkg.ImportPath, t.name, subtest
 		i, *list = len(*list), append(*list, c)
 	}
@@ -127,10 +113,10 @@ func (c *tally) best() []sample {
 // classify sorts the failures and races of all seeds so far into tallies.
 func (t *Test) classify() {
 	t.failures, t.races = nil, nil
-	fatal := map[string]uint64{} // seeds by cause; which subtest a crash interrupts may vary
+	fatal := map[cause.Symptom]uint64{} // seeds by cause; which subtest a crash interrupts may vary
 	for _, s := range t.failed {
 		if t.count(&t.failures, t.stableName(s.Name), s); s.Fatal {
-			fatal[cause(s.Failure)]++
+			fatal[cause.AtLine(s.Failure)]++
 		}
 	}
 	for _, s := range t.raced {
@@ -138,7 +124,7 @@ func (t *Test) classify() {
 	}
 	for _, c := range t.failures {
 		n := t.cases[c.Name()]
-		c.always = t.passed+n.passed+n.skipped == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.cause] == t.ran+t.extra
+		c.always = t.passed+n.passed+n.skipped == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.symptom] == t.ran+t.extra
 		c.always = c.always && !c.samples[0].Crossing // that seed has passed with its own start time
 	}
 	for _, c := range slices.Concat(t.suspects(), t.races) {

@@ -1,7 +1,6 @@
 package inhost
 
 import (
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,41 +16,23 @@ const (
 	minLinePart = 60  // that is kept of a long line
 )
 
-var (
-	// label starts a section of a message of package testify. Further lines have a second tab.
-	label = regexp.MustCompile(`(?m)^ *\t([A-Z][A-Za-z ]*): *\t`)
-
-	// stackHeading may start the stack with which loggers and assertion libraries end a message.
-	stackHeading = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$`)
-
-	// timestamp matches the start of a line of package log or of slog's text handler.
-	timestamp = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? |time=\S+ )`)
-)
+// timestamp matches the start of a line of package log or of slog's text handler.
+var timestamp = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? |time=\S+ )`)
 
 // quote returns a message as one line of bounded length.
 func quote(message string) string {
-	sections := map[string]string{}
-	bodies := label.Split(message, -1)
-	for i, m := range label.FindAllStringSubmatch(message, -1) {
-		sections[m[1]] = bodies[i+1]
-	}
-	failed, ok := sections["Error"]
+	a, ok := event.ParseAssertion(message)
 	if !ok {
-		if at := stackHeading.FindStringIndex(message); at != nil {
-			message = message[:at[0]]
-		}
-		if calls := event.ParseDump(message); len(calls) > 0 && filepath.IsAbs(calls[0].File) {
-			message = message[:calls[0].Offset]
-		}
-		return joinLines(message)
+		return joinLines(event.WithoutStack(message))
 	}
+	failed := a.Error
 	// Short values say more than their diff, and long ones less.
-	if values, diff, ok := strings.Cut(failed, "\tDiff:\n"); ok && len(values) <= maxQuote {
+	if values, diff, ok := strings.Cut(failed, "\nDiff:\n"); ok && len(values) <= maxQuote {
 		failed = values
 	} else if ok {
 		failed = text.FirstLine(values) + "\n" + diff
 	}
-	if remark := joinLines(sections["Messages"]); remark != "" {
+	if remark := joinLines(a.Remark); remark != "" {
 		return joinLines(failed) + "; Messages: " + text.Shorten(remark, maxRemark)
 	}
 	return joinLines(failed)

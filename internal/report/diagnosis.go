@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 )
 
 // A Diagnosis says why a run failed. Except for Inevitable, everything in it is about one run: the
@@ -26,7 +27,7 @@ type Diagnosis struct {
 	Later     []event.Failure `json:"later,omitempty"` // the run's further failures
 
 	// Cause is set if minimization has left few faults.
-	Cause *Cause `json:"cause,omitempty"`
+	Cause *cause.Requirements `json:"cause,omitempty"`
 
 	// Stall is the least time for which goroutines had to be stalled, as far as the search got.
 	Stall time.Duration `json:"stall,omitempty"`
@@ -80,7 +81,7 @@ type Evidence struct {
 	At       time.Duration  `json:"at"`
 	Events   []*event.Event `json:"-"` // that show it, most important first
 
-	Disturbance Disturbance `json:"-"` // the subject of the evidence, unless it is a fault of Chaos
+	Disturbance cause.Disturbance `json:"-"` // the subject of the evidence, unless it is a fault of Chaos
 }
 
 // A Topic classifies evidence.

@@ -11,12 +11,13 @@ import (
 	"text/tabwriter"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
 // A Group counts the seeds of a sweep that have failed for the same cause.
 type Group struct {
-	Message string            `json:"message"` // the first line, for Mildest
+	Message string            `json:"message"` // see [cause.Summary]; for Mildest
 	Known   bool              `json:"known,omitempty"`
 	Later   bool              `json:"-"` // another failure of each seed came first
 	Seeds   uint64            `json:"seeds"`
@@ -29,15 +30,26 @@ type Group struct {
 	Uncounted bool  `json:"-"`               // the faults of its seeds were not recorded
 	Trend     Trend `json:"trend,omitempty"` // if there is an earlier report
 
-	Cause     *Cause   `json:"cause,omitempty"`     // or nil, if no seed has been minimized far enough
-	Minimized []uint64 `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
+	Cause     *cause.Requirements `json:"cause,omitempty"`     // or nil, if no seed has been minimized far enough
+	Minimized []uint64            `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
 
-	Alternatives []*Cause `json:"-"` // of the minimized seeds that need other faults than those of Cause
-	Saved        string   `json:"-"` // the saved failure whose diagnosis the row shows, or ""
+	Alternatives []*cause.Requirements `json:"-"` // of the minimized seeds that need other faults than those of Cause
+	Saved        string                `json:"-"` // the saved failure whose diagnosis the row shows, or ""
 }
 
 // IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.
 func (g Group) IsNew() bool { return g.Trend == New && !g.Known }
+
+// mark returns what precedes the message, such as "(new) ".
+func (g Group) mark() string {
+	switch {
+	case g.Known:
+		return "(known) "
+	case g.Trend != "":
+		return fmt.Sprintf("(%s) ", g.Trend)
+	}
+	return ""
+}
 
 // Add counts a seed.
 func (g *Group) Add(f trial.Faults) { g.add(f.Total, maps.Keys(f.Kinds)) }
@@ -87,12 +99,7 @@ func Table(groups []Group, passing Group) string {
 		messages = append(messages, g.Message)
 	}
 	for _, g := range groups[:min(len(groups), mostRows)] {
-		message := brief(g.Message, messages)
-		if g.Known {
-			message = "(known) " + message
-		} else if g.Trend != "" {
-			message = fmt.Sprintf("(%s) %s", g.Trend, message)
-		}
+		message := g.mark() + brief(g.Message, messages)
 		fmt.Fprintf(w, "%5d\t%9s\t%s\t%s\n", g.Seeds, g.examples(), message, g.Requirement(passing))
 		for _, other := range g.Others {
 			fmt.Fprintf(w, "\t%9s\t%s\t\n", "also", brief(other, []string{g.Message}))
@@ -132,7 +139,7 @@ func (g Group) Requirement(passing Group) string {
 	case g.Cause != nil:
 		requirement := g.Cause.String()
 		for _, other := range g.Alternatives {
-			requirement += ", or " + other.needs()
+			requirement += ", or " + other.List()
 		}
 		return text.OneLine(requirement)
 	case g.Uncounted:

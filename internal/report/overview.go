@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,7 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 )
 
@@ -41,11 +42,23 @@ type TestID struct {
 	Test     string `json:"test,omitempty"`
 	Call     int    `json:"call,omitempty"`     // see [Plan]
 	Settings string `json:"settings,omitempty"` // likewise
+	Hunt     Hunt   `json:"hunt,omitempty"`
 }
+
+// A Hunt is a mode of dst hunt, or "" for a sweep. A finding of -faults or -requests may show in any test,
+// so its TestID has nothing else, and it has no seeds.
+type Hunt string
+
+// The modes.
+const (
+	HuntSeeds    Hunt = "hunt"
+	HuntFaults   Hunt = "hunt -faults"
+	HuntRequests Hunt = "hunt -requests"
+)
 
 // Label returns a text such as "example.com/m TestX (Run 2) -short".
 func (id TestID) Label() string {
-	return text.OneLine(strings.TrimSpace(id.Package + " " + callName(id.Test, id.Call) + id.Settings))
+	return text.OneLine(strings.TrimSpace(id.Package + " " + callName(id.Test, id.Call) + id.Settings + " " + string(id.Hunt)))
 }
 
 // A Remark is a message about a test, a package or a file.
@@ -71,6 +84,7 @@ type Outcome struct {
 	Rows   []*Row        `json:"causes,omitempty"`
 	Fixed  []uint64      `json:"savedPassed,omitempty"` // the seeds whose saved failures have all passed
 
+	Replayed        bool              `json:"-"` // one of those still applies
 	FailedByProfile map[string]uint64 `json:"-"` // seeds
 	Points          *Points           `json:"-"` // or nil
 }
@@ -79,18 +93,42 @@ type Outcome struct {
 type Row struct {
 	TestID
 	Group
-	Checks []event.Cause `json:"checks"` // of its messages, by which a later report recognizes it
-	Ran    uint64        `json:"ran"`    // the seeds of the latest sweep in which it occurred
+	Checks []cause.Symptom `json:"checks"` // of its messages, by which a later report recognizes it
+	Ran    uint64          `json:"ran"`    // the seeds of the latest sweep in which it occurred
 
 	// These fields are for a cause of an earlier report.
 	Earlier float64 `json:"earlierRate,omitempty"` // the fraction of seeds that failed there, if it is ongoing
 	Passed  uint64  `json:"passedSince,omitempty"` // seeds, if it has not recurred
 
+	// These fields tell which later seeds could have met the cause.
+	Common  point.Family `json:"commonFaults,omitempty"` // that all its seeds have had
+	Exposed uint64       `json:"exposed,omitempty"`      // the seeds among Ran that may have had the faults that it needs
+	Avoided point.Needs  `json:"avoided,omitempty"`      // by those seeds
+
 	Needs string `json:"needs"` // the column "faults" of the table
 
 	Reports  []*Report    `json:"-"` // the best first
+	Detail   string       `json:"-"` // the description of a hunt's finding
 	First    uint64       `json:"-"` // seed, if it has any and is not known
 	Families point.Family `json:"-"` // of the faults that its seeds may have had
+}
+
+// Causes returns the row's cause with each of its checks.
+func (r *Row) Causes() []cause.Cause {
+	var list []cause.Cause
+	seen := cause.Seen{Symptoms: r.Checks, Seeds: r.Seeds}
+	for _, check := range r.Checks {
+		list = append(list, cause.Cause{Symptom: check, Seen: seen, Requires: r.Cause, Faults: r.Families})
+	}
+	return list
+}
+
+// NeededFaults returns the faults that the cause requires, or without a diagnosis, may require.
+func (r *Row) NeededFaults() point.Family {
+	if r.Cause == nil {
+		return r.Common
+	}
+	return r.Cause.Faults.Families()
 }
 
 // A Trend relates a cause to an earlier report.
@@ -107,7 +145,7 @@ const (
 // Rate returns a text such as "12 of 400 (3%)".
 func (r *Row) Rate() string {
 	if r.Seeds == 0 {
-		return "saved failure"
+		return cmp.Or(string(r.Hunt), "saved failure")
 	}
 	rate := fmt.Sprintf("%d of %d (%s)", r.Seeds, r.Ran, percent(float64(r.Seeds)/float64(r.Ran)))
 	if r.isAbsent() {
@@ -128,10 +166,11 @@ func (r *Row) State() string {
 	switch {
 	case r.Known && !r.isAbsent():
 		return "known"
+	case r.Seeds == 0 && r.Hunt != "":
 	case r.Trend == Gone:
 		return "gone: " + text.Count(r.Passed, "seed") + " without it"
 	case r.Trend == Unseen && r.Passed == 0:
-		return "unseen: other failures or settings may hide it"
+		return "unseen: other failures, settings or a lack of its faults may hide it"
 	case r.Trend == Unseen:
 		return "unseen: " + text.Count(r.Passed, "seed") + " without it, too few to be sure"
 	case r.Earlier > 0:
@@ -143,6 +182,9 @@ func (r *Row) State() string {
 // Summary returns a text such as "12 of 400 seeds failed; 8 shards, 3m10s of CPU time, commit 5f1c2a9e0b7d".
 func (o *Outcome) Summary() string {
 	n := o.Count
+	if o.Test == "" {
+		return text.Count(len(o.Rows), "finding")
+	}
 	counts := fmt.Sprintf("%d of %s failed", n.Failed, text.Count(n.Ran, "seed"))
 	for _, other := range []struct {
 		seeds uint64
@@ -165,6 +207,16 @@ func (o *Outcome) Summary() string {
 	return strings.TrimSuffix(counts+"; "+strings.Join(facts, ", "), "; ")
 }
 
+// IsSkipped reports whether no run of the test has passed or failed.
+func (o *Outcome) IsSkipped() bool {
+	return o.Count.Ran == o.Count.Skipped+o.Count.Known && !o.Replayed
+}
+
+// Listed returns the tests that get a line in a report. A hunt has too many for those without a finding.
+func (o *Overview) Listed() []*Outcome {
+	return slices.DeleteFunc(slices.Clone(o.Tests), func(t *Outcome) bool { return t.Hunt != "" && len(t.Rows) == 0 })
+}
+
 // SeedCPU returns the CPU time without that of diagnoses.
 func (o *Outcome) SeedCPU() time.Duration { return max(o.Count.CPU-o.Count.DiagnosisCPU, 0) }
 
@@ -184,9 +236,12 @@ func (o *Overview) Causes() []*Row {
 
 // Headline returns a text such as "failed: 3 causes (1 new) in 400 seeds of 2 tests".
 func (o *Overview) Headline() string {
-	var seeds uint64
+	var seeds, tests uint64
 	for _, t := range o.Tests {
-		seeds += t.Count.Ran
+		if t.Test != "" {
+			seeds += t.Count.Ran
+			tests++
+		}
 	}
 	causes := o.Causes()
 	found := text.Count(len(causes), "cause")
@@ -196,7 +251,10 @@ func (o *Overview) Headline() string {
 		fresh := slices.DeleteFunc(causes, func(r *Row) bool { return !r.IsNew() })
 		found += fmt.Sprintf(" (%d new)", len(fresh))
 	}
-	line := fmt.Sprintf("%s: %s in %s of %s", o.Status, found, text.Count(seeds, "seed"), text.Count(len(o.Tests), "test"))
+	line := fmt.Sprintf("%s: %s", o.Status, found)
+	if tests > 0 || len(o.Tests) == 0 {
+		line += fmt.Sprintf(" in %s of %s", text.Count(seeds, "seed"), text.Count(tests, "test"))
+	}
 	if len(o.Errors) > 0 {
 		line += ", and " + text.Count(len(o.Errors), "failure") + " outside the seeds"
 	}
@@ -235,11 +293,15 @@ func (o *Overview) Sections() []Section {
 // Text formats the overview for a terminal. What matters most comes last.
 func (o *Overview) Text() string {
 	var b strings.Builder
-	for _, t := range o.Tests {
+	for _, t := range o.Listed() {
 		fmt.Fprintf(&b, "%s: %s\n", t.Label(), t.Summary())
 		var reports []*Report
 		var groups []Group
 		for _, r := range t.Rows {
+			if r.Hunt != "" {
+				fmt.Fprintln(&b, indent(block{r.mark() + text.OneLine(r.Message), r.Detail}.String()))
+				continue
+			}
 			reports = append(reports, r.Reports...)
 			groups = append(groups, r.Group)
 		}

@@ -5,6 +5,7 @@ package report
 import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
@@ -46,6 +47,10 @@ type Report struct {
 	File    string `json:"file,omitempty"`    // the path of the text report
 	Page    string `json:"page,omitempty"`    // the path of the HTML page
 	Packets string `json:"packets,omitempty"` // the path of the packet capture
+
+	// Sampled is the symptom that the results give to the first failure, or nil. The release that wrote
+	// them may have worded it differently.
+	Sampled *cause.Symptom `json:"-"`
 }
 
 // A Case is the file of a saved failure.
@@ -56,6 +61,17 @@ type Case struct {
 
 // Key identifies the check that failed.
 func (r *Report) Key() event.Key { return r.Failures[0].Key() }
+
+// Symptom returns the symptom of the first failure.
+func (r *Report) Symptom() cause.Symptom {
+	if r.Sampled != nil {
+		return *r.Sampled
+	}
+	return cause.Of(&r.Failures[0])
+}
+
+// Summary returns the message of the first failure that [Report.Described] returns, in one line.
+func (r *Report) Summary() string { return cause.Summary(r.Described()[0].Message) }
 
 // Described returns the failures of the run that the diagnosis is about, or else those of the seed.
 func (r *Report) Described() []event.Failure {

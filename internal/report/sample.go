@@ -1,14 +1,16 @@
 package report
 
 import (
+	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 )
@@ -41,13 +43,16 @@ func (r Run) Flag() string {
 // A Sample is a failure of a seed, with what it takes to group it and to choose it for a diagnosis.
 type Sample struct {
 	Seed    uint64        `json:"seed"`
-	Cause   event.Cause   `json:"check"`
+	Symptom cause.Symptom `json:"check"`
 	Message string        `json:"message"`
-	Error   string        `json:"error,omitempty"` // see [event.Failure.LastError]
+	Error   string        `json:"error,omitempty"` // see [cause.LastError]
 	Verdict Verdict       `json:"verdict"`
 	Steps   uint64        `json:"steps"`
 	Took    time.Duration `json:"took"`
 	Ignore  string        `json:"after,omitempty"` // the failures that came first: see [trial.Mode]
+
+	// Consequences are the later messages of the run that have no samples: see [cause.IsConsequence].
+	Consequences []string `json:"consequences,omitempty"`
 
 	// These fields are from [trial.Faults].
 	Faults   int          `json:"faults,omitempty"`
@@ -59,17 +64,51 @@ type Sample struct {
 // Later reports whether another failure of the seed came first.
 func (x Sample) Later() bool { return x.Ignore != "" }
 
+// IsDiagnosable reports whether reruns can explain the failure. Those of a runaway are worth their cost
+// only if they can remove faults.
+func (x Sample) IsDiagnosable() bool {
+	if x.Symptom.Kind == event.Runaway && x.Faults == 0 {
+		return false
+	}
+	return x.Verdict == Failed && x.Symptom.Kind.Repeats()
+}
+
+// Cost estimates the work of diagnosing a run of the seed with some faults. Each fault adds reruns to a
+// fixed number, and lost data doubles them. Most reruns leave out the waits that make a seed long. It does
+// not use times, so that each machine chooses the same seeds.
+func (x Sample) Cost(faults int) float64 {
+	const fixed = 4
+	reruns := fixed + faults
+	if x.Families&point.LostData != 0 {
+		reruns *= 2
+	}
+	return math.Sqrt(float64(x.Steps)) * float64(reruns)
+}
+
+// CompareSamples puts cheap samples first, and the first failures of their seeds before later ones.
+func CompareSamples(a, b *Sample) int {
+	return cmp.Or(falseFirst(a.Later(), b.Later()), cmp.Compare(a.Cost(a.Faults), b.Cost(b.Faults)))
+}
+
 // Samples returns a sample for each cause of a run. Only a run that has failed has more than one.
 func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
 	var list []*Sample
-	var causes event.Causes
-	for i, f := range s.Failures {
+	var sampled []*event.Failure // of each sample
+	var symptoms cause.Set
+	for i := range s.Failures {
+		f := &s.Failures[i]
 		counts := i == 0 && s.Verdict != Expected || i > 0 && s.Verdict != Known
-		if !causes.Add(f) || !counts {
+		if !symptoms.Add(*f) || !counts {
 			continue
 		}
+		origin := slices.IndexFunc(sampled, func(earlier *event.Failure) bool { return cause.IsConsequence(f, earlier) })
+		if origin >= 0 {
+			list[origin].Consequences = append(list[origin].Consequences, cause.Summary(f.Message))
+			continue
+		}
+		sampled = append(sampled, f)
 		list = append(list, &Sample{
-			Seed: s.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Error: f.LastError(),
+			Seed: s.Seed, Symptom: cause.Of(f), Message: cause.Summary(f.Message), Error: cause.LastError(f),
 			Verdict: s.Verdict, Steps: s.Steps, Took: took, Ignore: Ignoring(s.Failures[:i]),
 			Faults: faults.Total, Families: faults.All(), Profile: faults.Profile,
 			Kinds: strings.Join(slices.Sorted(maps.Keys(faults.Kinds)), "\n"),
@@ -82,7 +121,7 @@ func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
 func Ignoring(failures []event.Failure) string {
 	var lines []string
 	for _, f := range failures {
-		lines = append(lines, event.Gist(f.Message)+"\n")
+		lines = append(lines, cause.Gist(f.Message)+"\n")
 	}
 	slices.Sort(lines)
 	return strings.Join(slices.Compact(lines), "")
@@ -92,21 +131,31 @@ func Ignoring(failures []event.Failure) string {
 // the process is not repeated.
 type Finding struct {
 	Run
-	Failure event.Cause  `json:"check"`  // of the run
-	Faults  point.Family `json:"faults"` // likewise
+	Failure cause.Symptom `json:"check"`  // of the run
+	Faults  point.Family  `json:"faults"` // likewise
 
-	Cause     *Cause        `json:"cause,omitempty"`     // nil unless minimization has found it
-	Size      int           `json:"size,omitempty"`      // the faults of Chaos in the minimized run
-	Decisions int           `json:"decisions,omitempty"` // of any kind in that run
-	Follows   []event.Cause `json:"follows,omitempty"`   // the ignored failures that the minimized run still has
+	Cause     *cause.Requirements `json:"cause,omitempty"`     // nil unless minimization has found it
+	Size      int                 `json:"size,omitempty"`      // the faults of Chaos in the minimized run
+	Decisions int                 `json:"decisions,omitempty"` // of any kind in that run
+	Follows   []cause.Symptom     `json:"follows,omitempty"`   // the ignored failures that the minimized run still has
 }
+
+// Explains reports whether a seed with some faults and a wording can have the finding's cause, which must
+// be known. A cause with a line has one message.
+func (f *Finding) Explains(faults point.Family, wording string) bool {
+	sameWords := f.Cause.Line == "" || f.Failure.Words() == cause.Symptom{Wording: wording}.Words()
+	return f.Cause.FitsFaults(faults, f.Failure.Kind) && sameWords
+}
+
+// Matches reports whether a seed has the very faults of the finding's cause, and not only similar ones.
+func (f *Finding) Matches(faults point.Family) bool { return f.Cause.Faults.Families()&^faults == 0 }
 
 // IsAbout reports whether a report is about the finding's run and failure.
 func (f *Finding) IsAbout(r *Report) bool {
-	return f.Run == Run{r.Seed, r.Saved} && f.Failure == r.Failures[0].Cause()
+	return f.Run == Run{r.Seed, r.Saved} && f.Failure == r.Symptom()
 }
 
 // Replaces reports whether two reports are about the same run and failure.
 func (r *Report) Replaces(old *Report) bool {
-	return old.Seed == r.Seed && old.Saved == r.Saved && old.Failures[0].Cause() == r.Failures[0].Cause()
+	return old.Seed == r.Seed && old.Saved == r.Saved && old.Symptom() == r.Symptom()
 }

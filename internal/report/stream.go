@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"iter"
 	"os"
 	"slices"
 	"sync"
@@ -13,10 +11,10 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
-	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // StreamVersion is the format version of the results stream, which -dst.json requests. New fields
@@ -192,6 +190,9 @@ type Sweep struct {
 	DiagnosisCPU time.Duration `json:"diagnosisCPU,omitempty"` // the part of it that diagnoses took
 	Wait         time.Duration `json:"wait,omitempty"`         // the longest of a check, in most passing seeds
 
+	PassedWith map[point.Family]uint64 `json:"passedWith,omitempty"` // the seeds that have passed with each family
+	Avoided    point.Needs             `json:"avoided,omitempty"`    // by a flag or by the test
+
 	Passing Group          `json:"passing,omitzero"` // the seeds that have passed, and their faults
 	Probes  *Probes        `json:"probes,omitempty"`
 	Effects Effects        `json:"effects,omitzero"`
@@ -218,15 +219,46 @@ func (s *Sweep) Add(v Verdict) {
 	}
 }
 
+// AddPassed adds some seeds with the same faults to PassedWith.
+func (s *Sweep) AddPassed(faults point.Family, seeds uint64) {
+	for family := range faults.Each() {
+		if s.PassedWith == nil {
+			s.PassedWith = map[point.Family]uint64{}
+		}
+		s.PassedWith[family] += seeds
+	}
+}
+
+// CountPassed returns how many seeds, at most, have passed with all of some faults.
+func (s *Sweep) CountPassed(faults point.Family) uint64 {
+	n := s.Ran - s.Failed - s.Known - s.Skipped - s.Expected
+	for family := range faults.Each() {
+		n = min(n, s.PassedWith[family])
+	}
+	return n
+}
+
 // LogPath is the path of a stream that goes to the standard output, and is kept brief.
 const LogPath = "-"
 
 // log is not os.Stdout, whose lock the world of a parallel test must not have to wait for.
 var log = sync.OnceValue(func() *os.File { return os.NewFile(uintptr(syscall.Stdout), "stdout") })
 
+// CopyVariable is the environment variable with the path of a file that also gets each entry. The
+// stream itself may hold earlier results, or differ for each package.
+const CopyVariable = "DST_JSON_COPY"
+
 // Append adds an entry to a stream in a single write, so processes can share the file.
 func Append(path string, e Entry) error {
 	e.Version = StreamVersion
+	err := appendTo(path, e)
+	if other, _ := syscall.Getenv(CopyVariable); other != "" && other != path {
+		return errors.Join(err, appendTo(other, e))
+	}
+	return err
+}
+
+func appendTo(path string, e Entry) error {
 	if path == LogPath {
 		return json.NewEncoder(log()).Encode(e)
 	}
@@ -243,24 +275,4 @@ func (e *Entry) CheckVersion() error {
 		return fmt.Errorf("expected results in format version %d, found version %d; use one version of dst for the command and the tests", StreamVersion, e.Version)
 	}
 	return nil
-}
-
-// Read yields the entries of a stream. It ends after the first error.
-func Read(r io.Reader) iter.Seq2[Entry, error] {
-	return func(yield func(Entry, error) bool) {
-		for d := json.NewDecoder(r); ; {
-			var e Entry
-			var text json.RawMessage
-			err := d.Decode(&text)
-			if err == nil {
-				_, err = limit.ResultsLine.Unmarshal(text, &e)
-			}
-			if err == nil {
-				err = e.CheckVersion()
-			}
-			if errors.Is(err, io.EOF) || !yield(e, err) || err != nil {
-				return
-			}
-		}
-	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
@@ -28,7 +29,7 @@ func Blocks(reports []*Report) string {
 	var summaries, blocks []string
 	for _, r := range reports {
 		if r.Printed || len(blocks) == fullBlocks {
-			summaries = append(summaries, r.summary()+"\n")
+			summaries = append(summaries, r.abstract()+"\n")
 		} else {
 			blocks = append(blocks, r.Block()+"\n")
 		}
@@ -36,9 +37,9 @@ func Blocks(reports []*Report) string {
 	return strings.Join(slices.Concat(summaries, blocks), "")
 }
 
-// summary formats a report that has been printed before, or for which there is no room.
-func (r *Report) summary() string {
-	b := block{fmt.Sprintf("%s (%s)", text.OneLine(text.FirstLine(r.title(false))), text.Count(max(len(r.Seeds), 1), "seed"))}
+// abstract formats a report that has been printed before, or for which there is no room.
+func (r *Report) abstract() string {
+	b := block{fmt.Sprintf("%s (%s)", text.OneLine(r.titled(r.Summary(), false)), text.Count(max(len(r.Seeds), 1), "seed"))}
 	b.add("", indent(r.panicStack()))
 	if r.Diagnosis != nil {
 		b.add("", text.OneLine(r.Diagnosis.Headline))
@@ -67,7 +68,7 @@ func (r *Report) Block() string {
 	failures := r.Described()
 	b.add("", failures[0].Advice)
 	shown := []string{failures[0].Message}
-	var causes event.Causes
+	var causes cause.Set
 	for _, f := range failures {
 		most := listedFailures
 		if causes.Add(f) {
@@ -156,6 +157,10 @@ func stackLines(f event.Failure) (lines string) {
 }
 
 func (r *Report) title(timed bool) string {
+	return r.titled(head(r.Described()[0].Message, messageLines), timed)
+}
+
+func (r *Report) titled(message string, timed bool) string {
 	f, subject, how := r.Described()[0], fmt.Sprintf("seed %d", r.Seed), ""
 	if r.Saved != "" {
 		subject = "regression case " + r.Saved
@@ -165,7 +170,7 @@ func (r *Report) title(timed bool) string {
 	} else if timed && f.Kind != event.Race && !r.Untimed {
 		how = " at " + text.Seconds(f.At) + " of virtual time"
 	}
-	return fmt.Sprintf("%s failed%s: %s", subject, how, head(f.Message, messageLines))
+	return fmt.Sprintf("%s failed%s: %s", subject, how, message)
 }
 
 // detail returns the start of the first failure's stack or other details.

@@ -3,9 +3,11 @@ package requests
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -91,19 +93,23 @@ func (s *Sighting) Stack() []event.Frame {
 	return s.Culprit.Stack
 }
 
-// cause is equal for the sightings at one line.
-func (s *Sighting) cause() string {
+// symptom is equal for the sightings at one line.
+func (s *Sighting) symptom() cause.Symptom {
+	symptom := cause.Symptom{Key: event.Key{Name: fmt.Sprint(s.Kind)}}
 	switch {
 	case s.Kind == judge.LoserFails, s.Kind == judge.DoneTwice: // most handlers of a service have this flaw, or none
-		return fmt.Sprint(s.Kind, s.Outcome.Deadlock)
+		symptom.Wording = fmt.Sprint(s.Outcome.Deadlock)
 	case s.Kind == judge.RepeatedMessage: // each later statement can fail
-		return fmt.Sprint(s.Kind, s.FirstMessage())
+		symptom.Wording = fmt.Sprint(s.FirstMessage())
 	case s.Kind == judge.Incidental:
-		return fmt.Sprint(s.Kind, s.Subjects())
+		symptom.Wording = fmt.Sprint(s.Subjects())
 	case s.Stack() == nil:
-		return fmt.Sprint(s.Kind, s.Culprit.Site)
+		symptom.Wording = fmt.Sprint(s.Culprit.Site)
+	default:
+		place := event.Innermost(s.Stack())
+		symptom.Place = event.Frame{File: path.Base(place.File), Line: place.Line}
 	}
-	return fmt.Sprint(s.Kind, event.Innermost(s.Stack()))
+	return symptom
 }
 
 // A Finding is the sightings of one cause. Reports show the first, which has been repeated in a new world.
@@ -111,12 +117,12 @@ type Finding []*Sighting
 
 // group returns the sightings by cause.
 func group(sightings []*Sighting) (list []Finding) {
-	index := map[string]int{}
+	index := map[cause.Symptom]int{}
 	for _, s := range sightings {
-		if _, ok := index[s.cause()]; !ok {
-			index[s.cause()], list = len(list), append(list, nil)
+		if _, ok := index[s.symptom()]; !ok {
+			index[s.symptom()], list = len(list), append(list, nil)
 		}
-		list[index[s.cause()]] = append(list[index[s.cause()]], s)
+		list[index[s.symptom()]] = append(list[index[s.symptom()]], s)
 	}
 	var merged []Finding
 	for _, f := range list {
@@ -154,9 +160,9 @@ func (s *Sighting) addsNothingTo(f Finding) bool {
 	switch s.Kind {
 	case judge.Race:
 		exchangesRoles := s.Request != f[0].Request && s.hasRequestsOf(f[0])
-		return s.hasOnlySubjectsOf(f[0]) || exchangesRoles && s.cause() == f[0].cause()
+		return s.hasOnlySubjectsOf(f[0]) || exchangesRoles && s.symptom() == f[0].symptom()
 	case judge.FalseSuccess:
-		return slices.ContainsFunc(f, func(t *Sighting) bool { return s.cause() == t.cause() || s.hasOnlySubjectsOf(t) })
+		return slices.ContainsFunc(f, func(t *Sighting) bool { return s.symptom() == t.symptom() || s.hasOnlySubjectsOf(t) })
 	default:
 		return true
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -93,13 +94,11 @@ func (s *Search) HasTime() bool {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
-	bothSpin := r.Key.IsSpin() && s.Target.Key.IsSpin() // samples in real time decide on its line
-	sameLoop := slices.Contains(r.Loop, s.Target.Key.Place) && slices.Contains(s.Target.Loop, r.Key.Place)
-	if bothSpin || sameLoop {
-		return r.Expected == s.Target.Expected
+	got, want := r.Cause(), s.Target.Cause()
+	if r.Expected != s.Target.Expected || cause.Compare(got, want, cause.Rerun) != cause.Same {
+		return false
 	}
-	return r.Key == s.Target.Key && r.Expected == s.Target.Expected &&
-		(r.Message == s.Target.Message || !s.exact && event.Gist(r.Message) == event.Gist(s.Target.Message))
+	return !s.exact || got.Message == want.Message || got.SharesLoop(want)
 }
 
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from

@@ -136,6 +136,7 @@ func (s *Sweep) End(r *Result) {
 	s.AddSamples(samples)
 	if r.Run.Verdict == report.Passed {
 		s.Count.Passing.Add(r.Faults)
+		s.Count.AddPassed(r.Faults.All(), 1)
 		s.Count.Notices.Clear(r.Notices)
 	}
 }

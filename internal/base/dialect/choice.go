@@ -71,7 +71,7 @@ func (c Choice) Requested() (seeds Seeds, doubt string, err error) {
 	if grouped && strings.Contains(text, ",0") {
 		return nil, "", fmt.Errorf("%s: expected numbers without thousands separators, since commas separate seeds; write %s", source, joined)
 	}
-	if seeds, err = parseSeeds(text); err != nil {
+	if seeds, err = ParseSeeds(text); err != nil {
 		return nil, "", fmt.Errorf("%s: %w", source, err)
 	}
 	if grouped {

@@ -117,9 +117,9 @@ func ParseSeed(text string) (uint64, error) {
 	return n, nil
 }
 
-// parseSeeds reads a set of seeds: a count, or a list of seeds and ranges. Each
+// ParseSeeds reads a set of seeds: a count, or a list of seeds and ranges. Each
 // seed comes once, in ascending order.
-func parseSeeds(text string) (Seeds, error) {
+func ParseSeeds(text string) (Seeds, error) {
 	if IsCount(text) {
 		n, err := ParseSeed(text)
 		switch {

@@ -28,7 +28,7 @@ func TestParseSeeds(t *testing.T) {
 		{"18446744073709551615,0-1", Seeds{{0, 1}, {top, top}}},
 		{"18446744073709551614-18446744073709551615,18446744073709551615", Seeds{{top - 1, top}}},
 	} {
-		got, err := parseSeeds(tt.text)
+		got, err := ParseSeeds(tt.text)
 		if err != nil || !slices.Equal(got, tt.want) {
 			t.Errorf("%q: got %v, %v, want %v", tt.text, got, err, tt.want)
 		}
@@ -53,7 +53,7 @@ func TestParseSeedsErrors(t *testing.T) {
 		"0-18446744073709551615": "too many seeds",
 		"0-9223372036854775807,9223372036854775809-18446744073709551615": "too many seeds",
 	} {
-		got, err := parseSeeds(text)
+		got, err := ParseSeeds(text)
 		if err == nil {
 			t.Errorf("%q: got %v, want an error", text, got)
 		} else if !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "5-900") {

@@ -10,7 +10,7 @@ import (
 // Together, the parts are all seeds, each once and in order.
 func TestPick(t *testing.T) {
 	for _, text := range []string{"1", "7", "100000", "5-9,20,30-41", "0,18446744073709551615"} {
-		seeds, err := parseSeeds(text)
+		seeds, err := ParseSeeds(text)
 		if err != nil {
 			t.Fatal(err)
 		}

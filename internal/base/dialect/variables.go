@@ -21,7 +21,7 @@ var (
 
 	// private names the variables that dst sets for its own processes, and that of the workflow in
 	// docs/ci.md.
-	private = strings.Fields("command tagged called outside flags executable terminal notice_file record work hunt hunt_programs race_builds link_record git_url")
+	private = strings.Fields("command tagged called outside flags executable terminal notice_file record work hunt hunt_programs race_builds link_record json_copy git_url")
 )
 
 // Public reports whether a variable is one that users set for dst.

@@ -3,7 +3,7 @@ package life
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 )
 
 // Under Chaos, nearly every process has an excuse. Whether it has needed that shows only in a control,
@@ -13,11 +13,11 @@ import (
 type Exit struct {
 	replica string
 	status  int
-	words   event.Cause // of its last output
+	words   cause.Symptom // of its last output
 }
 
 func (p *Process) exit() Exit {
-	return Exit{p.replica, p.End.Code, event.Cause{Wording: event.Gist(p.output.Line)}}
+	return Exit{p.replica, p.End.Code, cause.Symptom{Wording: cause.Gist(p.output.Line)}}
 }
 
 // Like reports whether two exits differ at most in names and numbers.

@@ -18,7 +18,7 @@ type Mode struct {
 	// Avoid holds the faults that the run leaves out, as valid [point.Needs], or is "".
 	Avoid string `json:",omitempty"`
 
-	// Ignore has a line with the [event.Gist] of each failure that counts as known, so that another
+	// Ignore has a line with the [cause.Gist] of each failure that counts as known, so that another
 	// failure of the same seed can be diagnosed.
 	Ignore string `json:",omitempty"`
 

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -122,9 +123,9 @@ type Outcome struct {
 	Journal  journal.Journal
 	Events   *event.Run // if requested
 	Failures []event.Failure
-	Omitted  int          // failures beyond maxFailures
-	causes   event.Causes // of Failures, once they have reached that number
-	Gaps     []string     // what hosts needed that is not simulated
+	Omitted  int       // failures beyond maxFailures
+	causes   cause.Set // of Failures, once they have reached that number
+	Gaps     []string  // what hosts needed that is not simulated
 	Notices  notice.List
 	Notes    []string           // for the report of a failure
 	Binaries installed.Manifest // the real files that hosts ran
@@ -271,7 +272,7 @@ func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
 type Summary struct {
 	Passed    bool
 	Key       event.Key     // of the first failure
-	Message   string        // its first line
+	Message   string        // see [cause.Statement]
 	At        time.Duration // of that failure
 	Loop      []event.Frame // likewise
 	Expected  bool
@@ -286,6 +287,11 @@ type Summary struct {
 	Decisions []sched.Decision // up to the first failure, if recorded; may be omitted for a Future
 }
 
+// Cause returns the cause of the first failure, for the level [cause.Rerun].
+func (s *Summary) Cause() cause.Cause {
+	return cause.Cause{Symptom: cause.Symptom{Key: s.Key}, Message: s.Message, Loop: s.Loop}
+}
+
 // Summary summarizes the outcome.
 func (o *Outcome) Summary() Summary {
 	if o.Unsettled {
@@ -298,7 +304,7 @@ func (o *Outcome) Summary() Summary {
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
 	return Summary{
-		Key: f.Key(), Message: f.Identity(), At: f.At, Loop: f.Loop,
+		Key: f.Key(), Message: cause.Statement(f), At: f.At, Loop: f.Loop,
 		Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
 		Abandoned: o.Abandoned, Hurried: o.Hurried, WaitBegan: o.WaitBegan, Taken: o.Taken,
 		Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),

@@ -2,6 +2,7 @@ package point
 
 import (
 	"fmt"
+	"iter"
 	"path"
 	"slices"
 	"strings"
@@ -58,6 +59,17 @@ var classFamilies = map[sched.Class]Family{
 	sched.ClassShutdown:   Restarts,
 	sched.ClassKill:       Crashes,
 	ClassCustom:           CustomFaults,
+}
+
+// Each yields the single families of f.
+func (f Family) Each() iter.Seq[Family] {
+	return func(yield func(Family) bool) {
+		for rest := f; rest != 0; rest &= rest - 1 {
+			if !yield(rest & -rest) {
+				return
+			}
+		}
+	}
 }
 
 // Broad returns f with the families that can stand in for its own.
@@ -161,6 +173,13 @@ func (list Needs) Families() (all Family) {
 		all |= n.Family
 	}
 	return all
+}
+
+// Overlaps reports whether two needs may select one fault.
+func (n Need) Overlaps(other Need) bool {
+	start, _, _ := strings.Cut(n.Point, "*")
+	otherStart, _, _ := strings.Cut(other.Point, "*")
+	return n.Family == other.Family && (strings.HasPrefix(start, otherStart) || strings.HasPrefix(otherStart, start))
 }
 
 // Narrowest returns the need that a sweep can do without most easily. The list must not be empty.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
@@ -38,7 +39,10 @@ type Finding struct {
 }
 
 // Cause is equal for the findings of one bug, and stays the same when lines move.
-func (f *Finding) Cause() string { return string(f.Consequence) + " " + f.Place.Function }
+func (f *Finding) Cause() cause.Symptom { return cause.InFunction(string(f.Consequence), f.Place) }
+
+// Site returns the text of Cause, as baselines hold it.
+func (f *Finding) Site() string { return string(f.Consequence) + " " + f.Place.Function }
 
 // SameCause reports whether two findings are of one bug.
 func (f *Finding) SameCause(other Finding) bool { return f.Cause() == other.Cause() }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
@@ -67,7 +68,7 @@ func (j *trial) surplus() []resource {
 
 // leaks returns a finding for each function that has left resources behind.
 func (j *trial) leaks() (found []Finding) {
-	surplus, kinds := j.surplus(), map[string][]string{}
+	surplus, kinds := j.surplus(), map[cause.Symptom][]string{}
 	untidy := slices.ContainsFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return !ok && j.ownOrigin(r).Frames != nil })
 	if j.Failed && slices.ContainsFunc(surplus, j.followsFailure) { // the test may own what the call has returned
 		surplus = slices.DeleteFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return ok })

@@ -57,8 +57,9 @@ type Finding struct {
 	// Chance estimates the share of real runs that fail, if Kind is the clock; the largest of its tests.
 	Chance float64 `json:"chance,omitempty"`
 
-	Site     string         `json:"-"` // like ID, but unique in the package
-	Artifact sarif.Artifact `json:"-"` // File in its repository
+	Site        string         `json:"site,omitempty"` // like ID, but unique in the package
+	Fingerprint string         `json:"-"`              // of a sweep's cause; see [cause.Cause.Fingerprint]
+	Artifact    sarif.Artifact `json:"-"`              // File in its repository
 }
 
 // An Occurrence is the report of a finding in one test.

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -20,11 +21,11 @@ func Markdown(w io.Writer, o *report.Overview) error {
 			if len(r.Reports) > 0 {
 				rerun = code(r.Reports[0].Rerun)
 			}
-			fmt.Fprintf(&b, "| %s: %s | %s | %s | %s | %s |\n", code(r.Test), code(r.Message), r.Rate(), code(r.Needs), r.State(), rerun)
+			fmt.Fprintf(&b, "| %s: %s | %s | %s | %s | %s |\n", code(cmp.Or(r.Test, r.Label())), code(r.Message), r.Rate(), code(r.Needs), r.State(), rerun)
 		}
 	}
 	b.WriteString("\n")
-	for _, t := range o.Tests {
+	for _, t := range o.Listed() {
 		fmt.Fprintf(&b, "- %s: %s\n", code(t.Label()), code(t.Summary()))
 	}
 	for _, s := range o.Sections() {

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"io"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -40,17 +41,27 @@ func checkGolden(t *testing.T, path string, write func(io.Writer) error) {
 	}
 }
 
+func TestFaultsTellFingerprintsApart(t *testing.T) {
+	results, err := merge.Read([]string{releasedResults})
+	if err != nil {
+		t.Fatal(err)
+	}
+	distinct := map[string]bool{}
+	for _, f := range OfTest(results.OfCommand(), "/m", nil).Kinds[0].Findings {
+		distinct[strings.TrimRight(f.Fingerprint, "#12")] = true
+	}
+	if len(distinct) != 3 {
+		t.Errorf("got the fingerprints %v, want three that differ in more than a number", distinct)
+	}
+}
+
 func TestReleasedFormats(t *testing.T) {
 	results, err := merge.Read([]string{releasedResults})
 	if err != nil {
 		t.Fatal(err)
 	}
-	stream, err := os.ReadFile(releasedResults)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for name, run := range map[string]*Run{
-		"test":   Sweeps(bytes.NewReader(stream), "/m", errors.New("exit status 1")),
+		"test":   OfTest(results.OfCommand(), "/m", errors.New("exit status 1")),
 		"report": Merged(results.Overview(), "/m", func(*report.Row) bool { return true }),
 	} {
 		checkGolden(t, "testdata/"+name+".xml", run.JUnit)

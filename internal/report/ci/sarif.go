@@ -26,10 +26,16 @@ func (r *Run) SARIF(w io.Writer) error {
 			for _, o := range f.Tests {
 				message += "\n" + o.Summary()
 			}
+			fingerprints := map[string]string{"cause/v1": f.ID}
+			if f.Site != "" { // the JSON of older hunts lacks it
+				fingerprints["cause/v2"] = f.Tests[0].Package + " " + f.Site
+			}
+			if f.Fingerprint != "" {
+				fingerprints["cause/v3"] = f.Fingerprint
+			}
 			run.Results = append(run.Results, sarif.Result{
-				Rule: k.ID, Message: message, Known: &f.Known,
-				Fingerprints: map[string]string{"cause/v1": f.ID, "cause/v2": f.Tests[0].Package + " " + f.Site},
-				Location:     sarif.Location{Artifact: f.Artifact, Region: sarif.Region{StartLine: f.Line}},
+				Rule: k.ID, Message: message, Known: &f.Known, Fingerprints: fingerprints,
+				Location: sarif.Location{Artifact: f.Artifact, Region: sarif.Region{StartLine: f.Line}},
 			})
 		}
 	}

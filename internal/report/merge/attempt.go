@@ -2,8 +2,10 @@ package merge
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -14,6 +16,7 @@ type attempt struct {
 	path     string
 	shard    uint64 // from 1, or 0 if the sweep is not divided
 	isFormer bool   // it is from a release that wrote no plans and no samples
+	started  bool   // it has begun a seed
 	exited   bool   // its process has run all tests
 
 	done     dialect.Seeds // in the order of their entries, until close
@@ -22,6 +25,7 @@ type attempt struct {
 	pending  []*report.Sample // of a seed that has yet to end
 	saved    []*report.Seed   // the runs of saved failures that have failed
 	fixed    []uint64         // the seeds of those that have passed
+	replayed bool             // one of those still applies
 
 	findings []*report.Finding
 	reports  []*report.Report
@@ -36,6 +40,8 @@ type verdict struct {
 
 func (a *attempt) add(e *report.Entry) {
 	switch {
+	case e.Started != nil:
+		a.started = true
 	case e.Sample != nil:
 		a.pending = append(a.pending, e.Sample)
 	case e.Ended != nil:
@@ -43,6 +49,7 @@ func (a *attempt) add(e *report.Entry) {
 	case e.Finding != nil:
 		a.findings = append(a.findings, e.Finding)
 	case e.Report != nil:
+		e.Report.Sampled = a.symptomOf(e.Report)
 		a.reports = append(a.reports, e.Report)
 	case e.Points != nil:
 		a.points = e.Points
@@ -51,8 +58,30 @@ func (a *attempt) add(e *report.Entry) {
 	}
 }
 
+// symptomOf returns the symptom that the attempt has recorded for a report's failure, or nil.
+func (a *attempt) symptomOf(r *report.Report) *cause.Symptom {
+	var recorded []cause.Symptom
+	for _, f := range a.findings {
+		if f.Run == (report.Run{Seed: r.Seed, Saved: r.Saved}) {
+			recorded = append(recorded, f.Failure)
+		}
+	}
+	for _, x := range a.samples {
+		if x.Seed == r.Seed && r.Saved == "" {
+			recorded = append(recorded, x.Symptom)
+		}
+	}
+	own := r.Symptom()
+	i := slices.IndexFunc(recorded, func(s cause.Symptom) bool { return s.Key == own.Key })
+	if i < 0 || slices.Contains(recorded, own) {
+		return nil
+	}
+	return &recorded[i]
+}
+
 func (a *attempt) addRun(r *report.Seed) {
 	if r.Saved {
+		a.replayed = a.replayed || r.Verdict == report.Passed && r.Replay != report.Lost
 		if isFailure(r.Verdict) && len(r.Failures) > 0 {
 			a.saved = append(a.saved, r)
 		} else if r.Verdict == report.Passed {

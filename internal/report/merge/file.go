@@ -63,5 +63,5 @@ func HasResults(path string) bool {
 	}
 	defer func() { _ = f.Close() }() // it is only read
 	start, _ := io.ReadAll(io.LimitReader(f, 1<<20))
-	return bytes.Contains(start, fmt.Appendf(nil, `%s%d,"package":`, entryStart, report.StreamVersion))
+	return huntStart.Match(start) || bytes.Contains(start, fmt.Appendf(nil, `%s%d,"package":`, entryStart, report.StreamVersion))
 }

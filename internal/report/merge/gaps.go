@@ -107,11 +107,15 @@ func (all *Results) addPackageGaps(o *report.Overview, shards map[string][]*atte
 			o.Incomplete = append(o.Incomplete, report.Remark{Message: message})
 		}
 	}
-	if len(o.Tests)+len(o.Errors)+len(all.empty) == 0 {
+	lacksEntries := func(f *File) bool { return f.Entries == 0 }
+	if len(o.Tests)+len(o.Errors) == 0 && !slices.ContainsFunc(all.Files, lacksEntries) {
 		o.Incomplete = append(o.Incomplete, report.Remark{Message: "no simulation test has run"})
 	}
-	for _, path := range all.empty {
-		r := report.Remark{Message: path + ": expected the JSON lines of -dst.json, found none"}
+	for _, f := range all.Files {
+		if f.Entries > 0 || f.Hunt != nil {
+			continue
+		}
+		r := report.Remark{Message: f.Path + ": expected the JSON lines of -dst.json, found none"}
 		if len(shards) > 0 { // they know what is missing
 			o.Notices = append(o.Notices, r)
 		} else {

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
 
-// Compare sets the trend of each cause, and adds those of an earlier report that have not recurred.
-func Compare(now, earlier *report.Overview) {
+// pastRows returns the causes of an earlier report that are ongoing if they recur.
+func pastRows(earlier *report.Overview) []*report.Row {
 	past := slices.DeleteFunc(slices.Clone(earlier.Absent), func(r *report.Row) bool { return r.Trend == report.Gone })
 	for _, t := range earlier.Tests {
 		past = append(past, t.Rows...)
@@ -20,6 +20,29 @@ func Compare(now, earlier *report.Overview) {
 	if earlier.Status == report.StatusIncomplete { // or completing a sweep would hide its new causes
 		past = slices.DeleteFunc(past, (*report.Row).IsNew)
 	}
+	return past
+}
+
+// recall returns the value of [triage.Sorter.Earlier] for a test. A new message then gets a row of its own,
+// even if the seeds at hand would take its new word for a value.
+func recall(id report.TestID, past []*report.Row) func(cause.Symptom) *report.Row {
+	known := map[cause.Symptom]*report.Row{}
+	return func(s cause.Symptom) *report.Row {
+		if old, ok := known[s]; ok {
+			return old
+		}
+		row := &report.Row{TestID: id, Checks: []cause.Symptom{s}, Families: point.AllFamilies}
+		known[s] = nil
+		if matches := findMatches([]*report.Row{row}, past); len(matches) > 0 {
+			known[s] = matches[0].old
+		}
+		return known[s]
+	}
+}
+
+// Compare sets the trend of each cause, and adds those of an earlier report that have not recurred.
+func Compare(now, earlier *report.Overview) {
+	past := pastRows(earlier)
 	recurred := map[*report.Row]bool{}
 	for _, t := range now.Tests {
 		matches := findMatches(t.Rows, past)
@@ -35,6 +58,7 @@ func Compare(now, earlier *report.Overview) {
 				message := fmt.Sprintf("an ongoing cause may hide a new bug, since it %s: %s", doubt, m.row.Message)
 				now.Notices = append(now.Notices, report.Remark{TestID: t.TestID, Message: message})
 			}
+			m.inheritValues()
 		}
 	}
 	for _, old := range past {
@@ -44,26 +68,28 @@ func Compare(now, earlier *report.Overview) {
 	}
 }
 
-// A match says that a row may have the cause of an earlier one, since a check of each is similar.
+// A match says that a row has the cause of an earlier one, to judge by a check of each.
 type match struct {
-	row, old      *report.Row
-	line, oldLine int
-	exact         bool // the checks have the same wording
+	row, old        *report.Row
+	check, oldCheck cause.Symptom
 }
+
+func (m match) isExact() bool { return m.check.Wording == m.oldCheck.Wording }
 
 // findMatches returns the matches of some rows, the most likely first.
 func findMatches(rows, past []*report.Row) (list []match) {
 	for _, row := range rows {
 		for _, old := range past {
 			sameTest := row.Package == old.Package && row.Test == old.Test && row.Call == old.Call
-			if sameTest && fitsFaults(row, old.Cause) {
+			if sameTest && row.Hunt == old.Hunt {
 				list = append(list, matchChecks(row, old)...)
 			}
 		}
 	}
 	distance := func(m match) int {
-		d := max(m.line-m.oldLine, m.oldLine-m.line)
-		if !m.exact {
+		moved := m.check.Place.Line - m.oldCheck.Place.Line
+		d := max(moved, -moved)
+		if !m.isExact() {
 			d += math.MaxInt32 / 2
 		}
 		return d
@@ -72,51 +98,28 @@ func findMatches(rows, past []*report.Row) (list []match) {
 	return list
 }
 
-// fitsFaults reports whether a row can have an earlier cause, which is nil if it was not diagnosed.
-func fitsFaults(row *report.Row, old *report.Cause) bool {
-	switch {
-	case old == nil || len(row.Checks) == 0:
-		return true
-	case row.Cause != nil:
-		return row.Cause.Resembles(old, row.Checks[0].Kind)
-	}
-	return old.Unproven || old.FitsFaults(row.Families, row.Checks[0].Kind)
-}
-
 func matchChecks(row, old *report.Row) (list []match) {
-	for _, c := range row.Checks {
-		for _, d := range old.Checks {
-			// Another word is a value if it also varies within a sweep, or if the check is certainly the same.
-			hasValues := varies(row, c) || varies(old, d) || c.Place.Line == d.Place.Line
-			exact := c.Wording == d.Wording
-			if isAlike(c, d) && (exact || hasValues) {
-				list = append(list, match{row, old, c.Place.Line, d.Place.Line, exact})
+	for _, c := range row.Causes() {
+		for _, d := range old.Causes() {
+			if cause.Compare(c, d, cause.Night) == cause.Same {
+				list = append(list, match{row: row, old: old, check: c.Symptom, oldCheck: d.Symptom})
 			}
 		}
 	}
 	return list
 }
 
-func isAlike(c, d event.Cause) bool {
-	return unmoved(c.Key) == unmoved(d.Key) && event.Alike(c.Wording, d.Wording)
-}
-
-// varies reports whether a row has several wordings for a check.
-func varies(r *report.Row, c event.Cause) bool {
-	return slices.ContainsFunc(r.Checks, func(d event.Cause) bool { return d.Key == c.Key && d != c })
-}
-
-// unmoved returns what stays of a key when the code around it is edited.
-func unmoved(k event.Key) event.Key {
-	k.Place.Line = 0
-	k.Place.Function, _, _ = strings.Cut(k.Place.Function, ".func") // closures are numbered
-	k.Name = event.Shape(k.Name)
-	return k
+// inheritValues lets a row keep what the earlier seeds have shown about the values in its message.
+func (m match) inheritValues() {
+	general := m.old.Causes()[0].Seen.Generalize(m.oldCheck)
+	general.Key = m.check.Key
+	if general.IsGeneral() && !slices.Contains(m.row.Checks, general) {
+		m.row.Checks = append(m.row.Checks, general)
+	}
 }
 
 // setTrends lets each earlier check account for only one line, so that it cannot hide a new bug at a
-// similar check. Several rows may share it only if they have its very words. It returns the matches
-// that it has accepted.
+// similar check. It returns the matches that it has accepted.
 func setTrends(rows []*report.Row, matches []match) (accepted []match) {
 	type check struct {
 		old  *report.Row
@@ -127,12 +130,13 @@ func setTrends(rows []*report.Row, matches []match) (accepted []match) {
 		r.Trend = report.New
 	}
 	for _, m := range matches {
-		claim, claimed := claims[check{m.old, m.oldLine}]
-		taken := claimed && (!m.exact || m.line != claim.line)
+		old := check{m.old, m.oldCheck.Place.Line}
+		claim, claimed := claims[old]
+		taken := claimed && m.check.Place.Line != claim.check.Place.Line
 		if m.row.Trend == report.Ongoing || taken {
 			continue
 		}
-		claims[check{m.old, m.oldLine}] = m
+		claims[old] = m
 		m.row.Trend = report.Ongoing
 		m.row.Earlier = float64(m.old.Seeds) / float64(max(m.old.Ran, 1))
 		accepted = append(accepted, m)
@@ -144,15 +148,16 @@ func setTrends(rows []*report.Row, matches []match) (accepted []match) {
 func (m match) doubt() string {
 	const factor, fewest = 10, 10
 	r := m.row
-	isFurther := func(c event.Cause) bool {
-		return !slices.ContainsFunc(m.old.Checks, func(d event.Cause) bool { return isAlike(c, d) })
+	matches := matchChecks(r, m.old)
+	isFurther := func(s cause.Symptom) bool {
+		return !slices.ContainsFunc(matches, func(other match) bool { return other.check == s })
 	}
 	switch {
 	case r.Known:
 	case r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran):
 		return "was far less frequent"
-	case m.line != m.oldLine:
-		return fmt.Sprint("was at line ", m.oldLine)
+	case m.check.Place.Line != m.oldCheck.Place.Line:
+		return fmt.Sprint("was at line ", m.oldCheck.Place.Line)
 	case slices.ContainsFunc(r.Checks, isFurther):
 		return "had fewer messages"
 	}
@@ -160,33 +165,56 @@ func (m match) doubt() string {
 }
 
 // absence returns an earlier cause that has not recurred. It is gone if, at an unchanged rate, there is at
-// most a 5 % chance that all its seeds are among the earlier ones. Only passing seeds count, since
-// another failure may hide it, and only those of a sweep with the same settings.
+// most a 5 % chance that all its seeds are among the earlier ones.
 func absence(old *report.Row, now, earlier *report.Overview) *report.Row {
 	const significant = 0.05
 	r := *old
 	r.Earlier = 0
 	current := outcomeOf(now, r.TestID)
 	n := current.Count
-	passed := n.Ran - n.Failed - n.Known - n.Skipped - n.Expected
-	mayInclude := func(row *report.Row) bool { // among the seeds that only their message has assigned to it
-		return old.Cause != nil && row.Families.Covers(old.Cause.Faults.Families()) && matchChecks(row, old) != nil
-	}
-	if slices.ContainsFunc(current.Rows, mayInclude) {
-		passed = 0
-	}
+	passed := countEvidence(old, current)
 	if fresh := current.Seeds.Without(outcomeOf(earlier, r.TestID).Seeds); fresh.Len() == n.Ran {
 		r.Passed += passed
 	} else { // repeating seeds adds no evidence
 		r.Passed = max(r.Passed, passed)
 	}
 	r.Trend = report.Unseen
-	chance := math.Pow(float64(r.Ran)/float64(r.Ran+r.Passed), float64(r.Seeds))
+	exposed := cmp.Or(r.Exposed, r.Ran) // release 6924ad32 did not count them
+	chance := math.Pow(float64(exposed)/float64(exposed+r.Passed), float64(r.Seeds))
 	onlySaved := r.Seeds == 0 && n.Ran > 0 // each sweep runs it
 	if chance <= significant || onlySaved {
 		r.Trend = report.Gone
 	}
 	return &r
+}
+
+// countEvidence returns how many seeds of a sweep would have shown an earlier cause. Only passing seeds
+// count, since another failure may hide it, and only those with its faults.
+func countEvidence(old *report.Row, current *report.Outcome) uint64 {
+	if isNewlyAvoided(old, current.Count.Avoided) {
+		return 0
+	}
+	mayInclude := func(row *report.Row) bool { // among the seeds that only their message has assigned to it
+		undiagnosed := &report.Row{Checks: row.Checks, Families: row.Families}
+		return old.Cause != nil && matchChecks(undiagnosed, old) != nil
+	}
+	if slices.ContainsFunc(current.Rows, mayInclude) {
+		return 0
+	}
+	return current.Count.CountPassed(old.NeededFaults())
+}
+
+// isNewlyAvoided reports whether a sweep leaves out a fault that an earlier cause has had, and may need.
+func isNewlyAvoided(old *report.Row, avoided point.Needs) bool {
+	return slices.ContainsFunc(avoided, func(n point.Need) bool {
+		if slices.Contains(old.Avoided, n) {
+			return false
+		}
+		if old.Cause == nil {
+			return old.Common&n.Family != 0 || old.Exposed == 0
+		}
+		return slices.ContainsFunc(old.Cause.Faults, n.Overlaps)
+	})
 }
 
 // outcomeOf returns the outcome of a test, which is empty if it did not run.

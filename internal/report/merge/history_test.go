@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -21,13 +22,13 @@ func row(line int, messages ...string) *report.Row {
 	r := &report.Row{TestID: testX, Group: report.Group{Seeds: 10}, Families: point.Crashes}
 	for _, message := range messages {
 		f := failure(line, message)
-		r.Checks = append(r.Checks, f.Cause())
+		r.Checks = append(r.Checks, cause.Of(&f))
 	}
 	return r
 }
 
 func requiring(family point.Family, r *report.Row) *report.Row {
-	r.Cause = &report.Cause{Faults: point.Needs{{Family: family}}}
+	r.Cause = &cause.Requirements{Faults: point.Needs{{Family: family}}}
 	return r
 }
 
@@ -40,6 +41,7 @@ func night(t *testing.T, earlier *report.Overview, first, seeds uint64, rows ...
 		r.Ran = seeds
 		outcome.Count.Failed += r.Seeds
 	}
+	outcome.Count.AddPassed(point.Crashes|point.LostData|point.DiskErrors, outcome.Count.CountPassed(0))
 	now := &report.Overview{Tests: []*report.Outcome{outcome}}
 	if earlier != nil {
 		Compare(now, storedCopy(t, earlier))
@@ -71,7 +73,9 @@ func TestNewAndOngoing(t *testing.T) {
 	}{
 		"a moved check":               {rows{row(10, lost)}, rows{row(40, "write 2 was lost")}, trends{report.Ongoing}},
 		"another message":             {rows{row(10, lost)}, rows{row(10, "the replicas disagree")}, trends{report.New}},
-		"another key":                 {rows{row(10, "ann is absent", "bob is absent")}, rows{row(40, "eve is absent")}, trends{report.Ongoing}},
+		"another key":                 {rows{row(10, "ann is absent", "bob is absent", "joe is absent")}, rows{row(40, "eve is absent")}, trends{report.Ongoing}},
+		"another word":                {rows{row(10, "the thumbnail is absent")}, rows{row(10, "the payment is absent")}, trends{report.New}},
+		"a further line":              {rows{row(10, lost)}, rows{row(10, lost+"\nthe replicas disagree")}, trends{report.New}},
 		"a similar check elsewhere":   {rows{row(10, "the term went back")}, rows{row(40, "the index went back")}, trends{report.New}},
 		"a second line":               {rows{row(10, lost)}, rows{row(40, lost), row(12, lost)}, trends{report.New, report.Ongoing}},
 		"two moved lines":             {rows{row(10, lost), row(30, lost)}, rows{row(25, lost), row(45, lost)}, trends{report.Ongoing, report.Ongoing}},
@@ -126,6 +130,46 @@ func TestGoneNeedsEnoughSeeds(t *testing.T) {
 	}
 	if o := night(t, night(t, first, 1001, 1000), 2001, 1000, row(10, "lost")); !o.Tests[0].Rows[0].IsNew() {
 		t.Errorf("a gone cause has recurred, got\n%s", o.Text())
+	}
+}
+
+func TestGoneNeedsSeedsWithItsFaults(t *testing.T) {
+	index := point.Need{Family: point.DiskErrors, Point: "/data/*.idx"}
+	atIndex := row(10, "lost")
+	atIndex.Cause = &cause.Requirements{Faults: point.Needs{index}}
+	undiagnosed := row(10, "lost")
+	undiagnosed.Common = point.Pauses
+	despiteAvoiding := requiring(point.DiskErrors, row(10, "lost"))
+	despiteAvoiding.Avoided = point.Needs{index}
+	for name, c := range map[string]struct {
+		old     *report.Row
+		avoided point.Needs
+		want    report.Trend
+	}{
+		"with its fault":             {atIndex, nil, report.Gone},
+		"without it":                 {requiring(point.Pauses, row(10, "lost")), nil, report.Unseen},
+		"without that of its seeds":  {undiagnosed, nil, report.Unseen},
+		"avoiding its point":         {atIndex, point.Needs{index}, report.Unseen},
+		"avoiding another point":     {atIndex, point.Needs{{Family: point.DiskErrors, Point: "/log"}}, report.Gone},
+		"avoiding as much as before": {despiteAvoiding, point.Needs{index}, report.Gone},
+	} {
+		now := night(t, nil, 1001, 1000)
+		now.Tests[0].Count.Avoided = c.avoided
+		Compare(now, storedCopy(t, night(t, nil, 1, 1000, c.old)))
+		if got := now.Absent[0].Trend; got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestNightWithOneSeedKeepsWhatIsAValue(t *testing.T) {
+	o := night(t, nil, 1, 1000, row(10, "ann is absent", "bob is absent", "eve is absent"))
+	for _, name := range []string{"joe", "max", "zoe"} {
+		r := row(10, name+" is absent")
+		r.Seeds = 1
+		if o = night(t, o, 1, 1000, r); r.Trend != report.Ongoing || len(o.Notices) > 0 {
+			t.Fatalf("%s: got\n%s", name, o.Text())
+		}
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -23,8 +22,9 @@ import (
 
 // Results holds the contents of some files that -dst.json has written.
 type Results struct {
-	paths    []string
-	empty    []string // those of paths that have no results
+	Files    []*File
+	order    []report.TestID // in which the tests first occur
+	past     []*report.Row   // see Recall
 	attempts map[report.TestID][]*attempt
 	codes    map[string]report.Code // for each package, that of most attempts, or in a tie the later one
 	votes    map[vote]int
@@ -35,6 +35,16 @@ type Results struct {
 	failedCommands map[source]bool // the shards whose latest dst test has failed
 }
 
+// A File holds what is known about one file, apart from its sweeps.
+type File struct {
+	Path    string
+	Entries int
+	Damaged []uint64       // the numbers of the lines that were left out
+	Running []string       // the tests whose sweeps have begun, but not ended
+	Points  []report.Entry // those that have points
+	Hunt    []byte         // the whole file, if it is the output of dst hunt -json
+}
+
 type vote struct {
 	pkg  string
 	code report.Code
@@ -43,7 +53,7 @@ type vote struct {
 // Read reads files of results, or logs that contain results.
 func Read(paths []string) (*Results, error) {
 	all := &Results{
-		paths: paths, attempts: map[report.TestID][]*attempt{}, exited: map[string]bool{},
+		attempts: map[report.TestID][]*attempt{}, exited: map[string]bool{},
 		codes: map[string]report.Code{}, votes: map[vote]int{}, texts: map[string]string{},
 		failedCommands: map[source]bool{},
 	}
@@ -75,13 +85,16 @@ func (all *Results) begin(e *report.Entry, path string) *attempt {
 		}
 	}
 	id := report.TestID{Package: e.Package, Test: e.Test, Call: a.Call, Settings: a.Settings}
+	if all.attempts[id] == nil {
+		all.order = append(all.order, id)
+	}
 	all.attempts[id] = append(all.attempts[id], a)
 	return a
 }
 
 // tests returns the tests that have results, sorted by name.
 func (all *Results) tests() []report.TestID {
-	return slices.SortedFunc(maps.Keys(all.attempts), func(a, b report.TestID) int { return cmp.Compare(a.Label(), b.Label()) })
+	return slices.SortedFunc(slices.Values(all.order), func(a, b report.TestID) int { return cmp.Compare(a.Label(), b.Label()) })
 }
 
 // A sweep holds all attempts at one test.
@@ -150,13 +163,14 @@ func (s *sweep) mergeSeeds() {
 }
 
 // sortFailures groups the failures as a single sweep does, with the diagnoses of all attempts.
-func (s *sweep) sortFailures() {
+func (s *sweep) sortFailures(past []*report.Row) {
 	sorter := triage.New(&s.Count)
+	sorter.Earlier = recall(s.TestID, past)
 	for _, x := range s.samples {
 		sorter.AddSample(*x)
 	}
 	// A diagnosis may be that of other results.
-	isStale := func(r report.Run) bool { return r.Saved == "" && !isFailure(s.verdicts[r.Seed]) }
+	isStale := func(r report.Run) bool { return r.Saved == "" && len(s.attempts) > 0 && !isFailure(s.verdicts[r.Seed]) }
 	var findings []*report.Finding
 	var reports []*report.Report
 	for _, a := range slices.Concat(s.diagnoses, s.attempts) {
@@ -164,6 +178,7 @@ func (s *sweep) sortFailures() {
 		reports = append(reports, a.reports...)
 		reports = append(reports, a.unreported()...)
 		s.Fixed = append(s.Fixed, a.fixed...)
+		s.Replayed = s.Replayed || a.replayed
 	}
 	slices.Sort(s.Fixed)
 	s.Fixed = slices.DeleteFunc(slices.Compact(s.Fixed), func(seed uint64) bool {
@@ -235,17 +250,45 @@ func (all *Results) Failures(id report.TestID) (*report.Outcome, []*report.Sampl
 	return nil, nil, nil
 }
 
+// Recall makes the rows of the results follow those of an earlier report, for [Compare].
+func (all *Results) Recall(earlier *report.Overview) { all.past = pastRows(earlier) }
+
+// OfCommand is like Overview, for the results of one dst test. That may be a shard or a diagnosis, so
+// it does not look for the rest of the sweep.
+func (all *Results) OfCommand() *report.Overview {
+	o := all.remarks
+	o.Errors = slices.Concat(o.Errors, o.Notices) // a damaged line may have had a failure
+	o.Notices = nil
+	for _, id := range all.order {
+		s := all.sweepOf(id)
+		s.Count.Notices = nil
+		for _, a := range all.attempts[id] {
+			if !a.isComplete() {
+				o.Incomplete = appendNew(o.Incomplete, report.Remark{TestID: id, Message: a.ending()})
+			}
+			if a.summary != nil {
+				s.Count.Notices = append(s.Count.Notices, a.summary.Notices...)
+				s.Count.OtherFailure = s.Count.OtherFailure || a.summary.OtherFailure
+			}
+		}
+		s.sortFailures(nil)
+		s.addErrors(&o)
+		o.Tests = append(o.Tests, &s.Outcome)
+	}
+	return &o
+}
+
 // Overview returns the merged results, without a status.
 func (all *Results) Overview() *report.Overview {
 	o := all.remarks
 	shards := map[string][]*attempt{} // by package
 	for _, id := range all.tests() {
 		s := all.sweepOf(id)
-		s.sortFailures()
+		s.sortFailures(all.past)
 		o.Tests = append(o.Tests, &s.Outcome)
 		s.addGaps(&o)
 		s.addErrors(&o)
-		s.suggestDiagnosis(&o, all.paths)
+		s.suggestDiagnosis(&o, all.Files)
 		for _, a := range s.attempts {
 			if a.shard > 0 {
 				shards[id.Package] = append(shards[id.Package], a)
@@ -296,7 +339,7 @@ func (s *sweep) addErrors(o *report.Overview) {
 }
 
 // suggestDiagnosis adds the command that diagnoses the causes, if the shards have left that out.
-func (s *sweep) suggestDiagnosis(o *report.Overview, paths []string) {
+func (s *sweep) suggestDiagnosis(o *report.Overview, files []*File) {
 	lacksOne := func(r *report.Row) bool {
 		diagnosable := !r.Known && r.Seeds > 0 && r.Checks[0].Kind.Repeats()
 		return diagnosable && r.Reports[0].Diagnosis == nil
@@ -305,16 +348,16 @@ func (s *sweep) suggestDiagnosis(o *report.Overview, paths []string) {
 		return
 	}
 	a := s.attempts[0]
-	command := fmt.Sprintf("%s %s%s", a.Command, rerun.Word("-dst.diagnose="+patternFor(paths)), a.appendFlag())
+	command := fmt.Sprintf("%s %s%s", a.Command, rerun.Word("-dst.diagnose="+patternFor(files)), a.appendFlag())
 	const message = "some causes have no diagnosis; this command minimizes and saves them"
 	o.Notices = append(o.Notices, report.Remark{TestID: s.TestID, Message: message, Commands: []string{command}})
 }
 
 // patternFor returns a value of -dst.diagnose that names some files.
-func patternFor(paths []string) string {
+func patternFor(files []*File) string {
 	var list []string
-	for _, path := range paths {
-		list = append(list, absolute(path))
+	for _, f := range files {
+		list = append(list, absolute(f.Path))
 	}
 	pattern := filepath.Join(filepath.Dir(list[0]), "*"+filepath.Ext(list[0]))
 	slices.Sort(list)

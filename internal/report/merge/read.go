@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -30,12 +32,10 @@ type source struct {
 // A reader reads one file of results, or a log that has some.
 type reader struct {
 	*Results
-	path    string
+	*File
 	current map[source]*attempt
 	killed  map[source]report.Remark // by package and shard, unless that has run again
-	entries int
-	detail  limit.Size // see [limit.ResultsDetail]
-	damaged []uint64   // lines
+	detail  limit.Size               // see [limit.ResultsDetail]
 
 	// These fields are about the latest entry. See addRoutine.
 	last *attempt
@@ -48,8 +48,17 @@ func (all *Results) readFile(path string) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // it is only read
-	r := &reader{Results: all, path: path, current: map[source]*attempt{}, killed: map[source]report.Remark{}}
-	lines := bufio.NewScanner(text.Decoded(limit.Results.Reader(f)))
+	r := &reader{Results: all, File: &File{Path: path}, current: map[source]*attempt{}, killed: map[source]report.Remark{}}
+	all.Files = append(all.Files, r.File)
+	content := bufio.NewReader(text.Decoded(limit.Results.Reader(f)))
+	if isHunt(content) {
+		r.Hunt, err = io.ReadAll(limit.Report.Reader(content))
+		if err != nil {
+			return fmt.Errorf("cannot read %s: %w", path, err)
+		}
+		return nil
+	}
+	lines := bufio.NewScanner(content)
 	lines.Buffer(make([]byte, 64<<10), int(limit.ResultsLine))
 	lines.Split(scanLine)
 	for number := uint64(1); lines.Scan(); number++ {
@@ -67,6 +76,14 @@ func (all *Results) readFile(path string) error {
 	}
 	r.conclude()
 	return nil
+}
+
+// huntStart matches the start of the output of dst hunt -json, in any release.
+var huntStart = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(status|flaky)":`)
+
+func isHunt(content *bufio.Reader) bool {
+	start, _ := content.Peek(256) // the next read reports an error
+	return huntStart.Match(start)
 }
 
 // isTooLarge reports whether the file needs more memory than any real one.
@@ -97,13 +114,16 @@ func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
 // conclude adds the remarks about the file.
 func (r *reader) conclude() {
 	const listed = 5
-	if len(r.damaged) > 0 {
-		message := fmt.Sprintf("%s: left out the truncated or damaged line %s", r.path, report.ListSeeds(r.damaged, listed))
+	if len(r.Damaged) > 0 {
+		message := fmt.Sprintf("%s: left out the truncated or damaged line %s", r.Path, report.ListSeeds(r.Damaged, listed))
 		r.remarks.Notices = append(r.remarks.Notices, report.Remark{Message: message})
 	}
-	if r.entries == 0 {
-		r.empty = append(r.empty, r.path)
+	for from, a := range r.current {
+		if a.started && a.summary == nil {
+			r.Running = append(r.Running, from.pkg+" "+from.test)
+		}
 	}
+	slices.Sort(r.Running)
 	byText := func(a, b report.Remark) int { return cmp.Compare(a.String(), b.String()) }
 	r.remarks.Incomplete = append(r.remarks.Incomplete, slices.SortedFunc(maps.Values(r.killed), byText)...)
 }
@@ -136,7 +156,7 @@ func (r *reader) addLine(line []byte, number uint64) error {
 	malformed := err == nil && e.Package != "" && !isWellFormed(&e)
 	switch {
 	case truncated || malformed:
-		r.damaged = append(r.damaged, number)
+		r.Damaged = append(r.Damaged, number)
 		return nil
 	case err != nil || e.Package == "" || e.Version == 0: // other JSON in a log
 		return nil
@@ -147,7 +167,7 @@ func (r *reader) addLine(line []byte, number uint64) error {
 	if e.Started != nil || e.Ended != nil && len(e.Ended.Failures) == 0 { // it takes no memory
 		r.detail -= size
 	}
-	r.entries++
+	r.Entries++
 	r.add(&e)
 	return nil
 }
@@ -177,6 +197,7 @@ func (r *reader) addRoutine(line []byte) bool {
 		return false
 	}
 	if bytes.HasPrefix(rest, []byte(`"started":`)) {
+		r.last.started = true
 		return true
 	}
 	rest, ended := bytes.CutPrefix(rest, []byte(`"ended":{"seed":`))
@@ -222,7 +243,7 @@ func (r *reader) add(e *report.Entry) {
 	a := r.current[from]
 	endedWithoutPlan := a != nil && a.isFormer && a.summary != nil
 	if a == nil || e.Plan != nil || endedWithoutPlan {
-		a = r.begin(e, r.path)
+		a = r.begin(e, r.Path)
 		r.current[from] = a
 		delete(r.killed, source{pkg: e.Package, shard: e.Shard})
 		delete(r.killed, source{pkg: e.Package})
@@ -233,8 +254,11 @@ func (r *reader) add(e *report.Entry) {
 		r.last = a
 	}
 	if x := e.Sample; x != nil {
-		c := &x.Cause
+		c := &x.Symptom
 		r.share(&c.Place.Function, &c.Place.File, &c.Name, &c.Wording, &x.Error, &x.Ignore, &x.Kinds, &x.Profile)
+	}
+	if e.Points != nil {
+		r.Points = append(r.Points, *e)
 	}
 	a.add(e)
 }
@@ -253,7 +277,7 @@ func (all *Results) share(texts ...*string) {
 // addCommand adds an entry of dst test itself.
 func (r *reader) addCommand(e *report.Entry) {
 	if e.Outside != nil && e.Outside.Killed {
-		message := fmt.Sprintf("%s: %s; remove the file, and run it again", r.path, e.Outside.Message)
+		message := fmt.Sprintf("%s: %s; remove the file, and run it again", r.Path, e.Outside.Message)
 		r.remarks.Incomplete = appendNew(r.remarks.Incomplete, report.Remark{Message: message})
 		return
 	}
@@ -269,7 +293,7 @@ func (r *reader) addCommand(e *report.Entry) {
 func (r *reader) addOutside(e *report.Entry) {
 	remark := report.Remark{TestID: report.TestID{Package: e.Package, Test: e.Test}, Message: e.Outside.Message}
 	if e.Outside.Killed {
-		remark.Message = fmt.Sprintf("%s: %s; run that shard again", r.path, remark.Message)
+		remark.Message = fmt.Sprintf("%s: %s; run that shard again", r.Path, remark.Message)
 		var commands []string
 		for from, a := range r.current {
 			if from.pkg == e.Package && from.shard == e.Shard && a.PackageCommand != "" {

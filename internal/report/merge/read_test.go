@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/dstkit/dst/internal/report"
 )
 
 func writeText(t *testing.T, content string) string {
@@ -55,11 +53,6 @@ func TestLongArrays(t *testing.T) {
 	} {
 		if _, err := Read([]string{writeText(t, content)}); !isRefused(err) {
 			t.Errorf("%s: got %v, want an error about the size", name, err)
-		}
-		for _, err := range report.Read(strings.NewReader(content)) {
-			if !isRefused(err) {
-				t.Errorf("%s, as a stream: got %v, want an error about the size", name, err)
-			}
 		}
 	}
 	lines := strings.Repeat(head+`"report":{"failures":`+list("{}", 100_000)+"}}\n", 10)

@@ -42,6 +42,10 @@ func (s *sweep) mergeSummaries() {
 		n.Raced += a.summary.Raced
 		n.CutShort += a.summary.CutShort
 		n.Passing.Merge(a.summary.Passing)
+		for faults, seeds := range a.summary.PassedWith {
+			n.AddPassed(faults, seeds)
+		}
+		n.Avoided = a.summary.Avoided
 		n.Effects.Merge(a.summary.Effects)
 		notices = append(notices, a.summary.Notices)
 		waits = append(waits, a.summary.Wait)

@@ -20,7 +20,7 @@ var sweepLayout string
 func WriteSweep(w io.Writer, o *report.Overview, dir string) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "<h1>%s</h1>\n", escape(o.Headline()))
-	for _, t := range o.Tests {
+	for _, t := range o.Listed() {
 		fmt.Fprintf(&b, "<p><b>%s</b> <span class=note>%s</span></p>\n", escape(t.Label()), escape(t.Summary()))
 	}
 	writeCauses(&b, o, dir)

@@ -4,17 +4,10 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
-
-// explains reports whether a seed can have the finding's cause. A cause with a line has one message.
-func explains(f *report.Finding, m member) bool {
-	return f.Cause.FitsFaults(m.faults, f.Failure.Kind) && (f.Cause.Line == "" || wordsOf(f.Failure) == m.words)
-}
-
-// matches reports whether a seed has the very faults of the finding's cause, and not only similar ones.
-func matches(f *report.Finding, m member) bool { return f.Cause.Faults.Families()&^m.faults == 0 }
 
 // admits reports whether a seed has the faults that the finding's cause is known to require.
 func admits(f *report.Finding, m member) bool {
@@ -28,8 +21,8 @@ func (s *Sorter) PutFinding(f *report.Finding) {
 }
 
 // findingsByGroup returns the findings under the names of their groups.
-func (s *Sorter) findingsByGroup() map[event.Cause][]*report.Finding {
-	all := map[event.Cause][]*report.Finding{}
+func (s *Sorter) findingsByGroup() map[cause.Symptom][]*report.Finding {
+	all := map[cause.Symptom][]*report.Finding{}
 	for _, f := range s.findings {
 		name := s.nameOf(f.Failure)
 		all[name] = append(all[name], f)
@@ -37,15 +30,10 @@ func (s *Sorter) findingsByGroup() map[event.Cause][]*report.Finding {
 	return all
 }
 
-// Explains reports whether a diagnosis has found a cause with few faults that a candidate can have.
-func (s *Sorter) Explains(c Candidate) bool {
-	g := s.groupOf(c.Cause)
-	if c.Purpose != Unexplained && len(g.samples) > 0 && s.presumed(g) != nil {
-		return true
-	}
-	return slices.ContainsFunc(s.findingsByGroup()[s.nameOf(c.Cause)], func(f *report.Finding) bool {
-		return f.Cause != nil && f.Size <= clearSize && explains(f, c.member())
-	})
+// causeOf returns the cause of a finding.
+func (s *Sorter) causeOf(f *report.Finding) cause.Cause {
+	seen := cause.Seen{Symptoms: s.groupOf(f.Failure).symptoms}
+	return cause.Cause{Symptom: f.Failure, Seen: seen, Requires: f.Cause, Follows: f.Follows}
 }
 
 // FaultFree returns the value of [trial.Mode.Ignore] for the failures that are known to need no fault,
@@ -53,11 +41,11 @@ func (s *Sorter) Explains(c Candidate) bool {
 func (s *Sorter) FaultFree(except *event.Failure) string {
 	var failures []event.Failure
 	for _, f := range s.findings {
-		if f.Cause == nil || len(f.Cause.Faults) > 0 || f.Failure.Key == except.Cause().Key {
+		if f.Cause == nil || len(f.Cause.Faults) > 0 || f.Failure.Key == cause.Of(except).Key {
 			continue
 		}
 		for _, message := range s.groupOf(f.Failure).texts {
-			if event.Gist(message) != event.Gist(except.Message) {
+			if cause.Gist(message) != cause.Gist(except.Message) {
 				failures = append(failures, event.Failure{Message: message})
 			}
 		}
@@ -69,8 +57,8 @@ func (s *Sorter) FaultFree(except *event.Failure) string {
 func findingFor(m member, findings []*report.Finding) *report.Finding {
 	criteria := []func(*report.Finding) bool{
 		func(f *report.Finding) bool { return f.Run == report.Run{Seed: m.seed} },
-		func(f *report.Finding) bool { return explains(f, m) && matches(f, m) },
-		func(f *report.Finding) bool { return explains(f, m) },
+		func(f *report.Finding) bool { return f.Explains(m.faults, m.wording) && f.Matches(m.faults) },
+		func(f *report.Finding) bool { return f.Explains(m.faults, m.wording) },
 		func(f *report.Finding) bool { return admits(f, m) },
 	}
 	for _, fits := range criteria {

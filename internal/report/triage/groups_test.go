@@ -1,4 +1,4 @@
-package triage
+package triage_test
 
 import (
 	"fmt"
@@ -7,18 +7,19 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 )
 
 // failing returns a sweep whose seeds have failed at one line, with a report for each new cause.
-func failing(messages ...string) *Sorter {
-	s := New(new(report.Sweep))
+func failing(messages ...string) sweep {
+	s := newSweep()
 	for i, message := range messages {
 		f := event.Failure{Kind: event.FailedCheck, Place: event.Frame{File: "x_test.go", Line: 1}, Message: message}
 		f.Name = event.Topic(message)
 		end(s, report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{f}}, trial.Faults{})
-		if s.IsNew(f.Cause()) {
+		if s.IsNew(cause.Of(&f)) {
 			s.Reports = append(s.Reports, &report.Report{Seed: uint64(i + 1), Failures: []event.Failure{f}})
 		}
 	}
@@ -93,7 +94,7 @@ func TestTableShowsWhereLongMessagesDiffer(t *testing.T) {
 	}
 }
 
-func firstGroups(s *Sorter) []report.Group {
+func firstGroups(s sweep) []report.Group {
 	first, _ := s.Groups()
 	return first
 }
@@ -131,5 +132,24 @@ func TestKnownPatternMatchesNoSeedOfAnotherRow(t *testing.T) {
 	)
 	if got := report.KnownPattern(s.Messages(s.Reports[0])); got != "" {
 		t.Errorf("got the pattern %q, which matches seed 3", got)
+	}
+}
+
+func TestFurtherLines(t *testing.T) {
+	var logs []string
+	for _, line := range []string{"the leader has changed", "compaction is done", "no peer responds", "retrying the last request", "shutting down"} {
+		logs = append(logs, "the audit failed\n"+line)
+	}
+	for name, c := range map[string]struct {
+		messages []string
+		rows     int
+	}{
+		"two errors":            {[]string{"the audit failed\nthe gauge is off", "the audit failed\na payment has been lost"}, 2},
+		"many different ones":   {logs, 1},
+		"beside another reason": {append(slices.Clone(logs), "no quorum was reached in time"), 2},
+	} {
+		if s := failing(c.messages...); countRows(s) != c.rows {
+			t.Errorf("%s: want %d rows, got\n%s", name, c.rows, s.Table())
+		}
 	}
 }

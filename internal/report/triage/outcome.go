@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -26,13 +25,16 @@ func (s *Sorter) Rows(id report.TestID) []*report.Row {
 		if len(r.seeds) > 0 {
 			out.First = r.seeds[0]
 			out.Families = r.faults
+			out.Common = ^r.lacking
 		}
+		out.Exposed = s.count.CountPassed(out.NeededFaults()) + s.count.Ran - s.count.CountPassed(0)
+		out.Avoided = s.count.Avoided
 		out.Needs = out.Requirement(s.count.Passing)
 		for _, g := range r.groups {
-			out.Checks = append(out.Checks, g.causes...)
+			out.Checks = append(out.Checks, g.symptoms...)
 		}
 		for _, rep := range r.reports {
-			if c := rep.Failures[0].Cause(); !slices.Contains(out.Checks, c) {
+			if c := rep.Symptom(); !slices.Contains(out.Checks, c) {
 				out.Checks = append(out.Checks, c)
 			}
 		}
@@ -44,7 +46,7 @@ func (s *Sorter) Rows(id report.TestID) []*report.Row {
 
 // savedSummary returns the group of a saved failure whose cause no seed has had.
 func savedSummary(rep *report.Report) report.Group {
-	g := report.Group{Message: text.FirstLine(rep.Described()[0].Message), Mildest: rep.Seed, Uncounted: true}
+	g := report.Group{Message: rep.Summary(), Mildest: rep.Seed, Uncounted: true}
 	if rep.Diagnosis != nil {
 		g.Cause = rep.Diagnosis.Cause
 	}
@@ -54,12 +56,13 @@ func savedSummary(rep *report.Report) report.Group {
 // Adopt adds the findings and reports of other processes, after all samples. Each of many shards may have
 // diagnosed a cause, so it keeps only the first few with the same result.
 func (s *Sorter) Adopt(findings []*report.Finding, reports []*report.Report) {
+	const mostAlike = 6
 	type subject struct {
 		report.Run
-		failure event.Cause
+		failure cause.Symptom
 	}
 	type result struct {
-		name               event.Cause
+		name               cause.Symptom
 		faults, line, last string // of its cause
 		topic              report.Topic
 		saved              string
@@ -73,15 +76,15 @@ func (s *Sorter) Adopt(findings []*report.Finding, reports []*report.Report) {
 		}
 		r := result{name: s.nameOf(f.Failure), faults: f.Cause.String(), line: f.Cause.Line, last: f.Cause.Error, saved: f.Saved}
 		counts[r]++
-		kept[about] = counts[r] <= maxAttempts
+		kept[about] = counts[r] <= mostAlike
 		if kept[about] {
 			s.findings = append(s.findings, f)
 		}
 	}
-	reports = slices.Clone(reports)
-	slices.SortStableFunc(reports, func(a, b *report.Report) int { return compareBool(a.Diagnosis == nil, b.Diagnosis == nil) })
-	for _, rep := range reports {
-		about := subject{report.Run{Seed: rep.Seed, Saved: rep.Saved}, rep.Failures[0].Cause()}
+	diagnosed := slices.DeleteFunc(slices.Clone(reports), func(rep *report.Report) bool { return rep.Diagnosis == nil })
+	others := slices.DeleteFunc(slices.Clone(reports), func(rep *report.Report) bool { return rep.Diagnosis != nil })
+	for _, rep := range slices.Concat(diagnosed, others) {
+		about := subject{report.Run{Seed: rep.Seed, Saved: rep.Saved}, rep.Symptom()}
 		keep, hasCause := kept[about]
 		if !hasCause {
 			r := result{name: s.nameOf(about.failure), saved: rep.Saved}

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -19,30 +19,15 @@ type row struct {
 	groups   []*group          // from which it has seeds
 	split    bool              // another row has seeds from one of them too
 	seeds    []uint64
-	faults   point.Family     // of all its seeds
+	faults   point.Family     // that any of its seeds has had
+	lacking  point.Family     // that some of them have not had
 	counts   report.Group     // of the groups that it has whole
 	reports  []*report.Report // the best first
 }
 
 // sameCause reports whether two findings with causes belong in one row.
 func (s *Sorter) sameCause(f, g *report.Finding) bool {
-	follows := func(later, first *report.Finding) bool {
-		// Among many operations, any other bug that needs no fault may show too.
-		const fewDecisions = 10
-		if len(later.Cause.Faults) == 0 && later.Decisions > fewDecisions {
-			return false
-		}
-		precedes := func(c event.Cause) bool { return s.nameOf(c) == s.nameOf(first.Failure) }
-		return slices.ContainsFunc(later.Follows, precedes) && slices.Equal(later.Cause.Faults, first.Cause.Faults)
-	}
-	if s.nameOf(f.Failure) == s.nameOf(g.Failure) {
-		const damaging = point.DiskErrors | point.LostData // such a fault does not merely prepare a crash
-		otherDamage := f.Cause.Faults.Families()&damaging != g.Cause.Faults.Families()&damaging
-		otherWords := wordsOf(f.Failure) != wordsOf(g.Failure)
-		distinct := f.Cause.IsElsewhere(g.Cause) && (otherWords || otherDamage)
-		return f.Cause.Resembles(g.Cause, f.Failure.Kind) && !distinct
-	}
-	return f.Cause.Equal(g.Cause) || follows(f, g) || follows(g, f)
+	return cause.Compare(s.causeOf(f), s.causeOf(g), cause.Sweep) != cause.Different
 }
 
 // rows divides the failures by their causes, in the order in which they first occurred.
@@ -50,10 +35,10 @@ func (s *Sorter) rows() []*row {
 	rowOf := s.joinFindings()
 	findings := s.findingsByGroup()
 	var list []*row
-	first := map[uint64]*row{}          // of each seed
-	partsOf := map[event.Cause][]*row{} // of each group
+	first := map[uint64]*row{}            // of each seed
+	partsOf := map[cause.Symptom][]*row{} // of each group
 	for _, g := range s.groups {
-		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *report.Finding) bool { return g.Known || rowOf[f] == nil })
+		own := slices.DeleteFunc(slices.Clone(findings[g.symptoms[0]]), func(f *report.Finding) bool { return g.Known || rowOf[f] == nil })
 		if f := s.presumed(g); f != nil && len(own) == 0 {
 			own = []*report.Finding{f}
 		}
@@ -67,11 +52,11 @@ func (s *Sorter) rows() []*row {
 			parts[0].counts.Merge(g.Group)
 		}
 		if !g.Known {
-			partsOf[g.causes[0]] = parts
+			partsOf[g.symptoms[0]] = parts
 		}
 	}
 	for _, rep := range s.Reports {
-		name := s.nameOf(rep.Failures[0].Cause())
+		name := s.nameOf(rep.Symptom())
 		r := rowOf[s.findingOf(rep)]
 		if partsOf[name] == nil { // a saved failure may have no group
 			partsOf[name] = []*row{cmp.Or(r, new(row))}
@@ -104,7 +89,8 @@ func (s *Sorter) presumed(g *group) *report.Finding {
 		return f
 	}
 	for _, f := range s.findings {
-		if g.Later && f.Cause != nil && s.alwaysFollows(g, s.groupOf(f.Failure)) {
+		needsFault := f.Cause != nil && len(f.Cause.Faults) > 0 // or the two may only share a setting
+		if g.Later && needsFault && s.alwaysFollows(g, s.groupOf(f.Failure)) {
 			return f
 		}
 	}
@@ -114,7 +100,7 @@ func (s *Sorter) presumed(g *group) *report.Finding {
 // alwaysFollows reports whether all seeds of a group also have another failure, and not by chance.
 func (s *Sorter) alwaysFollows(g, first *group) bool {
 	const significant = 0.01
-	if first.Later || len(g.members) < 2 || !g.causes[0].Kind.Repeats() {
+	if first.Later || len(g.members) < 2 || !g.symptoms[0].Kind.Repeats() {
 		return false
 	}
 	seeds := map[uint64]bool{}
@@ -150,7 +136,7 @@ func (s *Sorter) joinFindings() map[*report.Finding]*row {
 // finding of the row may resemble both.
 func (s *Sorter) contradicts(f *report.Finding, r *row) bool {
 	return slices.ContainsFunc(r.findings, func(g *report.Finding) bool {
-		return s.SameMessage(f.Failure, g.Failure) && !s.sameCause(f, g)
+		return s.nameOf(f.Failure) == s.nameOf(g.Failure) && !s.sameCause(f, g)
 	})
 }
 
@@ -178,6 +164,7 @@ func (s *Sorter) divide(g *group, findings []*report.Finding, rowOf map[*report.
 		first[m.seed] = cmp.Or(first[m.seed], r)
 		r.seeds = append(r.seeds, m.seed)
 		r.faults |= m.faults
+		r.lacking |= ^m.faults
 		parts = appendRow(parts, r)
 	}
 	if len(parts) == 0 { // the failures are known
@@ -211,7 +198,7 @@ func (s *Sorter) Unreported() []report.Sample {
 		if len(r.reports) > 0 {
 			continue
 		}
-		if x, ok := r.cheapest(); ok && x.isDiagnosable() && !x.Later() {
+		if x, ok := r.cheapest(); ok && x.IsDiagnosable() && !x.Later() {
 			list = append(list, x.Sample)
 		}
 	}
@@ -266,13 +253,13 @@ func (s *Sorter) Messages(rep *report.Report) (own, others []string) {
 	for _, r := range s.rows() {
 		for _, g := range r.groups {
 			if slices.Contains(r.reports, rep) {
-				own = slices.Concat(own, []string{maskDifferences(g.messages())}, g.messages())
+				own = slices.Concat(own, []string{maskDifferences(g.messages())}, g.messages(), g.consequences)
 			} else {
 				others = append(others, g.messages()...)
 			}
 		}
 	}
-	return append(own, text.FirstLine(rep.Described()[0].Message)), others
+	return append(own, rep.Summary()), others
 }
 
 // minimized returns the seeds whose minimized runs have shown the row's cause.
@@ -288,13 +275,13 @@ func (r *row) minimized() []uint64 {
 }
 
 // alternativesTo returns the row's proven causes that do without the faults of one, which may be nil.
-func (r *row) alternativesTo(shown *report.Cause) []*report.Cause {
+func (r *row) alternativesTo(shown *cause.Requirements) []*cause.Requirements {
 	if shown == nil {
 		return nil
 	}
-	listed := []*report.Cause{shown}
+	listed := []*cause.Requirements{shown}
 	for _, f := range r.findings {
-		covers := func(c *report.Cause) bool { return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind) }
+		covers := func(c *cause.Requirements) bool { return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind) }
 		if f.Cause.SharesLine(shown) && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
 			listed = append(listed, f.Cause)
 		}
@@ -346,7 +333,7 @@ func (s *Sorter) summary(r *row) report.Group {
 	sum := r.counts
 	sum.Known, sum.Mildest, sum.Message = lead.Known, lead.Mildest, lead.Message
 	sum.Later = !slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Later })
-	if lead.causes[0].Kind == event.Race { // races are added when their run has ended
+	if lead.symptoms[0].Kind == event.Race { // races are added when their run has ended
 		sum.Later = false
 	}
 	sum.Minimized = r.minimized()
@@ -363,8 +350,8 @@ func (s *Sorter) summary(r *row) report.Group {
 	sum.Apart = r.split && len(r.findings) == 0
 	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
 		rep := r.reports[i]
-		lead = s.groupOf(rep.Failures[0].Cause())
-		sum.Message = text.FirstLine(rep.Described()[0].Message)
+		lead = s.groupOf(rep.Symptom())
+		sum.Message = rep.Summary()
 		sum.Cause = rep.Diagnosis.Cause
 		sum.Alternatives = r.alternativesTo(sum.Cause)
 		sum.Saved = rep.Saved
@@ -379,6 +366,9 @@ func (s *Sorter) summary(r *row) report.Group {
 		case !r.split: // or the group's other messages may be those of the other row
 			sum.Others = append(sum.Others, g.others()...)
 		}
+	}
+	for _, g := range r.groups {
+		sum.Others = append(sum.Others, g.consequences...)
 	}
 	sum.Others = sum.Others[:min(len(sum.Others), maxOthers)]
 	return sum

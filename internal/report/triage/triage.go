@@ -1,8 +1,11 @@
-// Package triage divides the failures of a sweep by their causes, and chooses the seeds to diagnose.
+// Package triage divides the failures of a sweep by their causes.
 // It serves a running sweep, and the merged results of its shards.
 package triage
 
-import "github.com/dstkit/dst/internal/report"
+import (
+	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/report"
+)
 
 // A Sorter holds the failures of one call of dst.Run.
 type Sorter struct {
@@ -10,6 +13,10 @@ type Sorter struct {
 	Failed  []uint64         // seeds
 
 	FailedByProfile map[string]uint64 // the number of those seeds
+
+	// Earlier, if set, returns the earlier cause that has a symptom, or nil. Failures are grouped only if
+	// it returns the same for them. It must be set before the first sample.
+	Earlier func(cause.Symptom) *report.Row
 
 	count     *report.Sweep
 	groups    []*group

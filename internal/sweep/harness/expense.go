@@ -35,14 +35,14 @@ func (e *expense) add(seed, steps uint64, wait time.Duration) {
 }
 
 // noticeExpense gives a notice about a seed that has cost far more than the others.
-func (h *harness) noticeExpense() {
+func (dg *diagnoser) noticeExpense() {
 	const leastSeeds, leastSteps, factor = 5, 100_000, 20
-	e := &h.expense
-	if len(e.first) < leastSeeds || h.opts.Tool != nil {
+	e := &dg.expense
+	if len(e.first) < leastSeeds || dg.opts.Tool != nil {
 		return
 	}
 	median := slices.Sorted(slices.Values(e.first))[len(e.first)/2]
 	if e.most >= max(leastSteps, factor*median) {
-		h.notice(notice.CostlySeed.With(e.seed, e.most, e.most/max(median, 1)))
+		dg.console.notice(notice.CostlySeed.With(e.seed, e.most, e.most/max(median, 1)))
 	}
 }

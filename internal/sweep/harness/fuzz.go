@@ -34,7 +34,7 @@ func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
 	f.Fuzz(func(t *testing.T, number uint64, bytes []byte) {
 		h := newHarness(t, sim, opts)
 		h.fuzzing = true
-		in := h.fuzzInput(number, bytes)
+		in := h.runner.fuzzInput(number, bytes)
 		h.begin(sweep.New, sweep.Seeds{{Lo: in.Seed, Hi: in.Seed}})
 		defer h.finish("")
 		h.runTest(t, in, nil)
@@ -44,7 +44,7 @@ func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
 // fuzzInput returns the run for an input of the engine. An input of an older version may have failed
 // in the mode of its release, or in a later one if the engine derived it from an input in its cache.
 // The engine itself searches only in the current mode.
-func (h *harness) fuzzInput(number uint64, bytes []byte) input {
+func (rn *runner) fuzzInput(number uint64, bytes []byte) input {
 	in := input{Run: report.Run{Seed: number}, bytes: bytes}
 	if number >= firstOfVersion2 {
 		in.Seed &= math.MaxUint32
@@ -54,7 +54,7 @@ func (h *harness) fuzzInput(number uint64, bytes []byte) input {
 	}
 	running.Lock()
 	defer running.Unlock()
-	fails := func(in input) bool { return h.rerun(in.Seed, h.request(in)).Failed() }
+	fails := func(in input) bool { return rn.rerun(in.Seed, rn.request(in)).Failed() }
 	tidy := in
 	tidy.tidy = true
 	former := tidy

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
@@ -32,7 +33,7 @@ func (h *harness) mutate() {
 	for _, m := range mutations {
 		table += fmt.Sprintf("\n%s: %s", m.effect, h.tryMutation(m))
 	}
-	h.show(table)
+	h.console.show(table)
 }
 
 // tryMutation runs seeds with a mutation until one fails.
@@ -45,12 +46,12 @@ func (h *harness) tryMutation(m mutation) (verdict string) {
 			return "unknown: stopped " + why
 		}
 		seed, _ := h.sweep.Seeds.At(i)
-		o := h.rerun(seed, trial.Input{Mode: h.opts.Mode, Mutation: m.kind})
+		o := h.runner.rerun(seed, trial.Input{Mode: h.opts.Mode, Mutation: m.kind})
 		if o.Failed() {
-			if h.rerun(seed, h.request(input{})).Failed() {
+			if h.runner.rerun(seed, h.request(input{})).Failed() {
 				h.t.Fatalf("dst: -dst.mutate needs a test that passes, but seed %d fails without a mutation\nrerun: %s -dst.seed=%[1]d", seed, h.commands.Rerun)
 			}
-			return fmt.Sprintf("noticed under seed %d: %s", seed, text.FirstLine(o.Failures[0].Message))
+			return fmt.Sprintf("noticed under seed %d: %s", seed, cause.Summary(o.Failures[0].Message))
 		}
 		if o.Noticed > 0 {
 			verdict = m.survival

@@ -18,23 +18,23 @@ type opening struct {
 	repeatable  bool // real time has not ended it
 }
 
-func (h *harness) noteOpening(r *run) {
-	if h.opening == nil {
+func (rn *runner) noteOpening(r *run) {
+	if rn.opening == nil {
 		o := r.out
-		h.opening = &opening{r.Run, h.request(r.input), o.Fingerprint(), r.result.Took, !o.RanAway() && !o.Abandoned}
+		rn.opening = &opening{r.Run, rn.request(r.input), o.Fingerprint(), r.result.Took, !o.RanAway() && !o.Abandoned}
 	}
 }
 
 // checkOpening repeats that run after a sweep with failures. If the body has filled a cache in it, all
 // later runs agree with each other, but not with a rerun command or a saved failure, which run first.
-func (h *harness) checkOpening() {
-	s := h.sweep
-	first := h.opening
-	diagnoses := h.sweeping() && h.set.Shrink != 0 && s.Count.Failed > 0
+func (rn *runner) checkOpening() {
+	s := rn.sweep
+	first := rn.opening
+	diagnoses := rn.sweeping() && rn.set.Shrink != 0 && s.Count.Failed > 0
 	if !diagnoses || first == nil || !first.repeatable {
 		return
 	}
-	if s.Crashes > 0 || h.timeLeft() < time.Second+2*first.took {
+	if s.Crashes > 0 || rn.timeLeft() < time.Second+2*first.took {
 		return
 	}
 	running.Lock()
@@ -42,8 +42,8 @@ func (h *harness) checkOpening() {
 	s.Current = first.Run
 	s.Enter(sweep.Diagnosing)
 	defer s.Enter(sweep.Idle)
-	again := h.rerun(first.Seed, first.request)
+	again := rn.rerun(first.Seed, first.request)
 	if again.Fingerprint() != first.fingerprint && !again.Abandoned {
-		h.notice(notice.FirstRunDiffers.With(first.Seed))
+		rn.console.notice(notice.FirstRunDiffers.With(first.Seed))
 	}
 }

@@ -26,13 +26,13 @@ func Deadline() time.Time { return deadline }
 // verdict, and its result has CutOff set.
 //
 //dst:ignore wallclock outside of worlds
-func (h *harness) timedRun(t *testing.T, in input) *run {
-	if h.sweep.Until.IsZero() || in.file != nil || h.fuzzing {
-		return h.firstRun(t, in)
+func (rn *runner) timedRun(t *testing.T, in input) *run {
+	if rn.sweep.Until.IsZero() || in.file != nil || rn.fuzzing {
+		return rn.firstRun(t, in)
 	}
-	deadline = time.Now().Add(max(time.Until(h.sweep.Until), 0) + Grace)
+	deadline = time.Now().Add(max(time.Until(rn.sweep.Until), 0) + Grace)
 	defer func() { deadline = time.Time{} }()
-	r := h.firstRun(t, in)
+	r := rn.firstRun(t, in)
 	if time.Now().Before(deadline) {
 		return r
 	}
@@ -66,7 +66,7 @@ func (h *harness) reportCutOff(r *sweep.Result) (stopped string) {
 	}
 	n := notice.SeedCutOff.With(message, h.commands.Rerun, r.Run.Seed)
 	if r.Took < unusual*h.longest && r.Run.Verdict != report.Failed {
-		h.notice(n)
+		h.console.notice(n)
 		return ""
 	}
 	h.t.Logf("dst: %s", n.Message)

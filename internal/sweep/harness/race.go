@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
@@ -44,17 +45,17 @@ func (h *harness) nextRemote() *sweep.Result {
 	s := h.sweep
 	if h.raceBuild == "" || s.RaceCPU >= s.Budget/100*time.Duration(h.set.Race) {
 		h.pool.Use(testbin.Self)
-		return h.pool.Next(h.noticeBetweenRuns)
+		return h.pool.Next(h.console.noticeBetweenRuns)
 	}
 	h.pool.Use(h.raceBuild)
-	r := h.pool.Next(h.noticeBetweenRuns)
+	r := h.pool.Next(h.console.noticeBetweenRuns)
 	used := h.used()
 	if r != nil {
-		s.RaceCPU += used - max(h.account.raceMark, h.account.roundCPU)
+		s.RaceCPU += used - max(h.raceMark, h.diagnoser.round.cpu)
 		s.Count.Raced++
 		r.Took /= raceSlowdown
 	}
-	h.account.raceMark = used
+	h.raceMark = used
 	return r
 }
 
@@ -75,14 +76,14 @@ func racesOfWorker() []event.DataRace {
 
 // failForRaces fails a run that has had data races. Under -race, their failure is the same as in the
 // test process, which cannot read the reports.
-func (h *harness) failForRaces(o *trial.Outcome, races []event.DataRace) {
-	if len(races) == 0 || h.set.Race == 0 {
+func (rn *runner) failForRaces(o *trial.Outcome, races []event.DataRace) {
+	if len(races) == 0 || rn.set.Race == 0 {
 		o.Fail(event.Failure{Kind: event.Race, Message: raceMessage})
 		return
 	}
 	sweep.TakeOutput() // the failures have the reports
 	for _, race := range races {
-		if f := race.Failure(); h.opts.known(f.Message) {
+		if f := race.Failure(); rn.opts.known(f.Message) {
 			o.Notices.Add(notice.KnownRace.With(f.Message))
 		} else {
 			o.Fail(f)
@@ -111,35 +112,35 @@ func adoptRaces(r *run, remote *sweep.Result) {
 }
 
 // describeRace adapts a report to a race that only the race build shows.
-func (h *harness) describeRace(rep *report.Report, r *run) {
-	rep.Rerun = h.commandsOf(r.input).Race
+func (rp *reporter) describeRace(rep *report.Report, r *run) {
+	rep.Rerun = rp.commandsOf(r.input).Race
 	rep.LogTail = "" // the time of the race is unknown
 }
 
 // reportLaterRaces adds a report for each new race that is not the first failure of its run. No
 // rerun in this process could make it the first.
-func (h *harness) reportLaterRaces(t *testing.T, r *run) {
-	if h.raceBuild == "" {
+func (rp *reporter) reportLaterRaces(t *testing.T, r *run) {
+	if rp.raceBuild == "" {
 		return
 	}
 	for _, f := range r.out.Failures[1:] {
-		if isRace(f) && h.sweep.IsNew(f.Cause()) && len(h.sweep.Reports) < maxReports {
-			rep := h.newReport(r)
+		if isRace(f) && rp.sweep.IsNew(cause.Of(&f)) && len(rp.sweep.Reports) < maxReports {
+			rep := rp.newReport(r)
 			rep.Failures = []event.Failure{f}
-			h.describeRace(rep, r)
-			h.sweep.AddReport(rep)
-			h.say(t, rep.Announcement())
+			rp.describeRace(rep, r)
+			rp.sweep.AddReport(rep)
+			rp.console.say(t, rep.Announcement())
 		}
 	}
 }
 
 // noticeRaceShare says how many seeds -dst.race has covered.
-func (h *harness) noticeRaceShare() {
-	switch n := h.sweep.Count; {
-	case h.raceBuild == "":
+func (co *console) noticeRaceShare() {
+	switch n := co.sweep.Count; {
+	case co.raceBuild == "":
 	case n.Raced == 0:
-		h.notice(notice.NoRaceSeeds.With())
+		co.notice(notice.NoRaceSeeds.With())
 	default:
-		h.notice(notice.RaceSeeds.With(n.Raced, text.Count(n.Ran, "seed")))
+		co.notice(notice.RaceSeeds.With(n.Raced, text.Count(n.Ran, "seed")))
 	}
 }

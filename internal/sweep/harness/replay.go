@@ -3,14 +3,11 @@ package harness
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -22,35 +19,6 @@ import (
 
 // searchTime bounds the searches for a test's saved failures together, except under -dst.verify.
 const searchTime = 2 * time.Minute
-
-// replays reports whether the user's flags let the saved failures run.
-func (h *harness) replays() bool { return h.set.Verify || !h.set.OneSeed() }
-
-// inputOf returns the input for the saved run of a file.
-func inputOf(f *saved.Failure) input {
-	return input{Run: report.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
-}
-
-// replay runs a saved failure as a subtest.
-func (h *harness) replay(f *saved.Failure) {
-	in := inputOf(f)
-	h.t.Run(in.Subtest(), func(t *testing.T) {
-		h.replayed = true
-		defer func() {
-			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
-				t.Fail()
-				fmt.Fprintf(t.Output(), "dst: %s: %v; correct or remove the file, or get it back from version control\n", f.Path, err)
-			}
-		}()
-		if f.Err != nil {
-			return
-		}
-		if r := h.runTest(t, in, nil); r.result.Run.Replay == report.Lost && !t.Failed() && f.Suspect == nil {
-			h.notice(notice.SavedLost.With(r.note, adviceFor(f)))
-			t.SkipNow()
-		}
-	})
-}
 
 // adviceFor says what to do with a saved failure that a search has not found.
 func adviceFor(f *saved.Failure) string {
@@ -65,13 +33,13 @@ func adviceFor(f *saved.Failure) string {
 
 // pursue returns the run that decides about a saved failure, given the saved run. If that has passed,
 // the failure is looked for in variations of its scenario, and then in other seeds.
-func (h *harness) pursue(t *testing.T, r *run) *run {
+func (rg *regressions) pursue(t *testing.T, r *run) *run {
 	f := r.file
 	conclude := func(r *run, result report.Replay, note string) *run {
 		r.result.Run.Replay, r.note = result, note
 		return r
 	}
-	if h.needsAvoided(r.input, r.out) {
+	if rg.needsAvoided(r.input, r.out) {
 		r.out.Expected = true
 		r.out.Known = true
 		r.result.Run = report.SeedOf(r.out, true)
@@ -85,21 +53,21 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	// The run may have grown since it was saved, so that its seed now leaves out the check that failed.
 	in := r.input
 	in.thorough = true
-	if r.out.Optional && h.rerun(in.Seed, h.request(in)).Failed() {
-		return conclude(h.confirm(t, in), report.Applied, "")
+	if r.out.Optional && rg.runner.rerun(in.Seed, rg.request(in)).Failed() {
+		return conclude(rg.runner.confirm(t, in), report.Applied, "")
 	}
 	doubt := doubtOf(f, r.out)
 	for f.Scenario != nil && in.variation < variations(r.out) {
 		in.variation++
-		o := h.rerun(in.Seed, h.request(in))
+		o := rg.runner.rerun(in.Seed, rg.request(in))
 		if o.Failed() {
-			return conclude(h.confirm(t, in), report.Applied, "the saved run passes, but its scenario fails with other timing")
+			return conclude(rg.runner.confirm(t, in), report.Applied, "the saved run passes, but its scenario fails with other timing")
 		} else if doubtOf(f, o) == "" && o.Summary().Passed {
 			doubt = ""
 		}
 	}
-	if hit, found := h.searchPoints(f, h.pointSearches(r.out, doubt)); found {
-		r = h.confirm(t, hit)
+	if hit, found := rg.searchPoints(f, rg.pointSearches(r.out, doubt)); found {
+		r = rg.runner.confirm(t, hit)
 		if !describes(f, r.out.Failures[0]) {
 			r.unrelated = true
 			return conclude(r, report.Found, "the run of "+f.Path+" passes, but a search at the points of its faults found this other failure")
@@ -110,35 +78,35 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		return conclude(r, report.Applied, "")
 	}
 	note := fmt.Sprintf("%s is out of date: %s", f.Path, doubt)
-	h.say(t, text.OneLine(fmt.Sprintf("searching up to %s for the failure of %s, whose saved run no longer applies", text.Count(f.SearchSeeds(), "seed"), f.Path)))
-	seed, found, extent := h.search(f)
+	rg.console.say(t, text.OneLine(fmt.Sprintf("searching up to %s for the failure of %s, whose saved run no longer applies", text.Count(f.SearchSeeds(), "seed"), f.Path)))
+	seed, found, extent := rg.search(f)
 	if !found {
 		return conclude(r, report.Lost, note+". "+extent)
 	}
 	in.Seed, in.searched, in.variation = seed, true, 0
-	r = h.confirm(t, in)
+	r = rg.runner.confirm(t, in)
 	if !describes(f, r.out.Failures[0]) {
 		r.unrelated = true
-		h.say(t, text.OneLine(note+". Its subtest fails only because the search found another failure"))
+		rg.console.say(t, text.OneLine(note+". Its subtest fails only because the search found another failure"))
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
 }
 
 // needsAvoided reports whether the run of a saved failure fails only with a fault that the test avoids.
-func (h *harness) needsAvoided(in input, o *trial.Outcome) bool {
-	if h.opts.Avoid == "" || !o.Failed() || !o.Repeats() {
+func (rg *regressions) needsAvoided(in input, o *trial.Outcome) bool {
+	if rg.opts.Avoid == "" || !o.Failed() || !o.Repeats() {
 		return false
 	}
-	req := h.request(in)
-	req.Mode = req.Avoiding(h.opts.Avoided())
-	return !h.rerun(in.Seed, req).Failed()
+	req := rg.request(in)
+	req.Mode = req.Avoiding(rg.opts.Avoided())
+	return !rg.runner.rerun(in.Seed, req).Failed()
 }
 
 // pointSearches returns how many runs searchPoints makes, given the saved run and the doubt about it.
-func (h *harness) pointSearches(o *trial.Outcome, doubt string) uint64 {
+func (rg *regressions) pointSearches(o *trial.Outcome, doubt string) uint64 {
 	const verifying, variationsPerSearch = 100, 4
-	if h.set.Verify {
+	if rg.set.Verify {
 		return verifying
 	}
 	if doubt != "" { // the search of seeds follows, and replaces the file
@@ -150,28 +118,28 @@ func (h *harness) pointSearches(o *trial.Outcome, doubt string) uint64 {
 // searchPoints looks for a saved failure at the points of its faults. There, a bug that an edit has
 // only moved is far more frequent than in new seeds. Half of the runs keep the file's seed, and so
 // its configuration. It settles for another failure if there is none.
-func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, found bool) {
+func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit input, found bool) {
 	if f.Scenario == nil {
 		return input{}, false
 	}
-	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
-	for n := uint64(1); n <= searches && h.timeLeft() > reserve; n++ {
+	reserve := rg.timeLeft() / 2 // of go test's -timeout, for the seeds
+	for n := uint64(1); n <= searches && rg.timeLeft() > reserve; n++ {
 		in := inputOf(f)
 		in.Seed += n % 2 * n
 		in.searched = true
 		in.thorough = true
 		plan, cues := shrink.Resample(f.Scenario, n)
 		in.aimed = &trial.Input{Plan: plan, Scenario: cues}
-		o := h.rerun(in.Seed, h.request(in))
+		o := rg.runner.rerun(in.Seed, rg.request(in))
 		if !o.Failed() {
 			continue
 		}
 		isSaved := describes(f, o.Failures[0])
-		if found && !isSaved || h.needsAvoided(in, o) {
+		if found && !isSaved || rg.needsAvoided(in, o) {
 			continue
 		}
 		in.aimed = &trial.Input{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}
-		if !h.rerun(in.Seed, h.request(in)).Failed() {
+		if !rg.runner.rerun(in.Seed, rg.request(in)).Failed() {
 			continue
 		}
 		if isSaved {
@@ -183,26 +151,15 @@ func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, fo
 }
 
 // doubtFormerNumbers adds a note to a run that fails only with the random numbers of earlier releases.
-func (h *harness) doubtFormerNumbers(r *run) {
-	req := h.request(r.input)
+func (rn *runner) doubtFormerNumbers(r *run) {
+	req := rn.request(r.input)
 	if !req.FormerNumbers || !r.out.Failed() || r.out.Runaway {
 		return
 	}
 	req.FormerNumbers = false
-	if !h.rerun(r.Seed, req).Failed() {
+	if !rn.rerun(r.Seed, req).Failed() {
 		r.out.Notes = append(r.out.Notes, "this run needs the random numbers of the older dst that saved it, which repeated too often; if its failure is a collision of random values, remove the file")
 	}
-}
-
-// confirm runs an input that has failed in a rerun. If it does not fail again, that is its failure.
-func (h *harness) confirm(t *testing.T, in input) *run {
-	r := h.firstRun(t, in)
-	if o := r.out; !o.Failed() {
-		o.Failures, o.Expected, o.Known = nil, false, false
-		o.Diverged(diagnose.ErrNotReproduced, "")
-		r.result.Run = report.SeedOf(o, true)
-	}
-	return r
 }
 
 // variations returns how many variations of a scenario to run. Expensive runs get fewer.
@@ -250,23 +207,23 @@ type searchRun struct {
 // there is none, and then, as without any, says how far it got.
 //
 //dst:ignore wallclock outside of worlds
-func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent string) {
+func (rg *regressions) search(f *saved.Failure) (seed uint64, found bool, extent string) {
 	total, ran := f.SearchSeeds(), uint64(0)
-	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
+	reserve := rg.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
 		in := input{Run: report.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true, thorough: true} // the file's own seed comes first
-		req := h.request(in)
+		req := rg.request(in)
 		key := searchRun{in.Seed, req.Mode}
-		failure, known := h.searched[key]
+		failure, known := rg.searched[key]
 		if !known {
-			if h.searching > searchTime && !h.set.Verify || h.timeLeft() < reserve {
+			if rg.searching > searchTime && !rg.set.Verify || rg.timeLeft() < reserve {
 				break
 			}
 			start := time.Now()
-			if o := h.rerun(key.seed, req); o.Failed() {
+			if o := rg.runner.rerun(key.seed, req); o.Failed() {
 				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former, Displaced: o.Failures[0].Displaced}
 			}
-			h.searched[key], h.searching = failure, h.searching+time.Since(start)
+			rg.searched[key], rg.searching = failure, rg.searching+time.Since(start)
 		}
 		if ran = i; failure.Message != "" && describes(f, failure) {
 			return key.seed, true, ""

@@ -9,32 +9,8 @@ import (
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/merge"
 	"github.com/dstkit/dst/internal/sweep"
-	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
-
-// divide returns this machine's share of the requested seeds.
-func (h *harness) divide(seeds sweep.Seeds) (sweep.Seeds, error) {
-	mine, shard, err := sweep.Divide(seeds, &h.set, h.noticeOnce)
-	if shard.Divided() {
-		h.shard = shard
-		h.allSeeds = seeds
-	}
-	return mine, err
-}
-
-// head returns the first entry of the results of a sweep.
-func (h *harness) head(seeds sweep.Seeds) report.Plan {
-	return report.Plan{
-		Call: h.test.Call, Code: testbin.Code(), Seeds: seeds, All: h.allSeeds, Shards: h.shard.Of,
-		Command: h.commands.Rerun, PackageCommand: testbin.PackageCommand(&h.set), Settings: h.commands.Settings,
-		Selection: setting.Given("seed", "seeds", "from", "time", "budget", "race", "verify"),
-		Options:   setting.Given("shrink", "points", "notices"),
-		Open:      h.set.Timed() || h.opts.Expect != nil || len(seeds) == 0,
-		Brief:     h.set.JSON == report.LogPath,
-		Diagnosis: h.set.Diagnose != "",
-	}
-}
 
 // shardResults holds those of -dst.diagnose, which all tests share. It is protected by the lock running.
 var shardResults *merge.Results
@@ -75,15 +51,15 @@ func (h *harness) diagnoseResults() {
 		h.t.Fatalf("dst: -dst.diagnose: %v", err)
 	}
 	if outcome == nil {
-		h.notice(notice.NoResults.With(h.set.Diagnose))
+		h.console.notice(notice.NoResults.With(h.set.Diagnose))
 		h.markSkipped()
 		return
 	}
 	if code := testbin.Code(); code.Identity() != outcome.Code.Identity() {
-		h.noticeOnce(notice.OtherCode.With(outcome.Code, code))
+		h.console.noticeOnce(notice.OtherCode.With(outcome.Code, code))
 	}
 	if h.saves() {
-		h.loadSaved()
+		h.regressions.loadSaved()
 	}
 	h.begin(sweep.Begin, outcome.Seeds)
 	defer h.pool.Close()
@@ -101,10 +77,10 @@ func (h *harness) diagnoseResults() {
 	if h.failed() {
 		h.t.Fail()
 	}
-	h.account.seeds = outcome.SeedCPU()
-	h.expense.waits = []time.Duration{outcome.Count.Wait}
-	h.diagnoseSamples()
-	h.ensureReports()
-	h.noteUndiagnosed()
+	h.diagnoser.spent.SeedTime = outcome.SeedCPU()
+	h.diagnoser.expense.waits = []time.Duration{outcome.Count.Wait}
+	h.diagnoser.diagnoseSamples()
+	h.diagnoser.ensureReports()
+	h.diagnoser.noteUndiagnosed()
 	h.finish("")
 }

@@ -36,7 +36,7 @@ func untilNextTimer() time.Duration
 
 // A cleanupWatch ends the process if a cleanup of the seeds is stuck.
 type cleanupWatch struct {
-	h     *harness
+	se    *session
 	done  chan struct{}
 	timer *time.Timer
 }
@@ -46,21 +46,21 @@ type cleanupWatch struct {
 //
 //dst:ignore wallclock outside of worlds
 func (w *cleanupWatch) start() {
-	h := w.h
+	se := w.se
 	header, _, _ := strings.Cut(string(debug.Stack()), "[")
 	w.timer = time.AfterFunc(cleanupTick, func() {
 		watching.Lock()
 		defer watching.Unlock()
-		stack := h.awaitStuck(header, w.done)
+		stack := se.awaitStuck(header, w.done)
 		if stack == "" {
 			return
 		}
-		origin := event.ProgramStack(h.state.cleanupOrigin())
-		message := fmt.Sprintf(stuckCleanup, h.test.Name, event.Innermost(origin), stack)
+		origin := event.ProgramStack(se.state.cleanupOrigin())
+		message := fmt.Sprintf(stuckCleanup, se.test.Name, event.Innermost(origin), stack)
 		if _, isWorker := sweep.Assignment(); isWorker {
 			sweep.FailCleanup(message)
 		}
-		panic(message + "\n" + h.state.since(status{})) // the test cannot print its log
+		panic(message + "\n" + se.state.since(status{})) // the test cannot print its log
 	})
 }
 
@@ -72,11 +72,11 @@ func (w *cleanupWatch) stop() {
 // awaitStuck returns the stack that begins with header once its cleanup is stuck, or "" once done is closed.
 //
 //dst:ignore wallclock outside of worlds
-func (h *harness) awaitStuck(header string, done <-chan struct{}) string {
+func (se *session) awaitStuck(header string, done <-chan struct{}) string {
 	var blocked, idle time.Duration
 	buffer := make([]byte, 8<<20)
 	for {
-		origin := unsafe.SliceData(h.state.cleanupOrigin())
+		origin := unsafe.SliceData(se.state.cleanupOrigin())
 		select {
 		case <-done:
 			return ""
@@ -85,13 +85,13 @@ func (h *harness) awaitStuck(header string, done <-chan struct{}) string {
 		dump := buffer[:runtime.Stack(buffer, true)]
 		stacks := strings.Split(string(dump), "\n\n")[1:] // the first is the caller's
 		i := slices.IndexFunc(stacks, func(s string) bool { return strings.HasPrefix(s, header) })
-		isSame := origin == unsafe.SliceData(h.state.cleanupOrigin())
+		isSame := origin == unsafe.SliceData(se.state.cleanupOrigin())
 		blocked += cleanupTick
 		idle += cleanupTick
 		if !isSame || i < 0 || !blockedHeader.MatchString(stacks[i]) {
 			blocked = 0
 			idle = 0
-		} else if h.mayWake(stacks) {
+		} else if se.mayWake(stacks) {
 			idle = 0
 		}
 		if idle >= idleLimit || blocked >= busyLimit {
@@ -103,9 +103,9 @@ func (h *harness) awaitStuck(header string, done <-chan struct{}) string {
 // mayWake reports whether a goroutine is active, or a timer other than that of -timeout is due soon.
 //
 //dst:ignore wallclock outside of worlds
-func (h *harness) mayWake(stacks []string) bool {
+func (se *session) mayWake(stacks []string) bool {
 	horizon := busyLimit
-	if deadline, ok := h.t.Deadline(); ok {
+	if deadline, ok := se.t.Deadline(); ok {
 		horizon = min(horizon, time.Until(deadline)-cleanupTick)
 	}
 	isActive := func(stack string) bool { return !blockedHeader.MatchString(stack) }

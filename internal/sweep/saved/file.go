@@ -10,7 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -242,15 +242,19 @@ func scans(_ int, err error) bool { return err == nil }
 // Describes reports whether the file was saved for a failure with about this message. While an
 // unrelated bug fails its run, minimizing that run would discard what the file is meant to test.
 func (s *Failure) Describes(message string) bool {
-	for line := range strings.Lines(s.body) { // the user's comments may precede the message
-		if line[0] == '#' && event.Gist(line) == event.Gist(comment(message)) {
+	forms := []string{cause.Summary(message), text.FirstLine(message)} // earlier releases wrote the second
+	for line := range strings.Lines(s.body) {                          // the user's comments may precede the message
+		isSame := func(form string) bool {
+			return cause.Compare(cause.Cause{Message: line}, cause.Cause{Message: comment(form)}, cause.Text) == cause.Same
+		}
+		if line[0] == '#' && slices.ContainsFunc(forms, isSame) {
 			return true
 		}
 	}
 	return false
 }
 
-func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }
+func comment(line string) string { return "# " + text.OneLine(line) + "\n" }
 
 func (s *Failure) currentVersion() int {
 	has := func(selects func(point.Kind) bool) bool {
@@ -328,7 +332,7 @@ func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mod
 	if err != nil {
 		return err
 	}
-	s.Plan, s.Scenario, s.Mode, s.body = plan, scenario, mode, comment(message)
+	s.Plan, s.Scenario, s.Mode, s.body = plan, scenario, mode, comment(cause.Summary(message))
 	if s.Version = s.currentVersion(); scenario != nil {
 		for _, step := range scenario.Steps {
 			s.body += step.String() + "\n"

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dstkit/dst/internal/report"
 )
 
 // Tests are what can run as a child, by name. A package that has some calls [Main] from its
@@ -84,7 +86,7 @@ func Command(t *testing.T, name string, env []string, args ...string) *exec.Cmd 
 		t.Fatal(err)
 	}
 	cmd := exec.Command(exe, append([]string{"-test.run=^TestChild$", "-test.timeout=60s"}, args...)...)
-	cmd.Env = append(os.Environ(), "DST_CHILD="+name, "DST_SEED=", "DST_SEEDS=", "DST_FROM=", "DST_V=", "DST_CHECK=", "DST_SCHEDULE=", "DST_PROFILE=", "DST_STALLS=", "DST_TRACE=", "DST_PCAP=", "DST_JSON=", "DST_POINTS=", "DST_TIME=", "DST_BUDGET=", "DST_AVOID=", "DST_KNOWN=", "DST_PART=1/1", "DST_LIMITS=", "DST_RECORD=", "DST_SHRINK=0", "TMPDIR="+t.TempDir())
+	cmd.Env = append(os.Environ(), "DST_CHILD="+name, "DST_SEED=", "DST_SEEDS=", "DST_FROM=", "DST_V=", "DST_CHECK=", "DST_SCHEDULE=", "DST_PROFILE=", "DST_STALLS=", "DST_TRACE=", "DST_PCAP=", "DST_JSON=", report.CopyVariable+"=", "DST_POINTS=", "DST_TIME=", "DST_BUDGET=", "DST_AVOID=", "DST_KNOWN=", "DST_PART=1/1", "DST_LIMITS=", "DST_RECORD=", "DST_SHRINK=0", "TMPDIR="+t.TempDir())
 	cmd.Env = append(cmd.Env, env...)
 	cmd.WaitDelay = time.Second
 	return cmd

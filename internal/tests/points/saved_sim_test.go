@@ -118,7 +118,7 @@ func (p project) replay(want report.Replay, env ...string) child.Result {
 	p.t.Helper()
 	name := filepath.Join(p.t.TempDir(), "results")
 	r := child.RunIn(p.t, p.dir, p.child, append(env, "DST_SHRINK=1m"), "-dst.seeds=kept", "-dst.json="+name)
-	for entry, err := range report.Read(strings.NewReader(child.ReadFile(p.t, name))) {
+	for entry, err := range child.Entries(strings.NewReader(child.ReadFile(p.t, name))) {
 		if err != nil || entry.Ended != nil && entry.Ended.Replay != want {
 			p.t.Errorf("%v: got %+v, %v; want the replay %q:\n%s", env, entry.Ended, err, want, r.Out)
 		}

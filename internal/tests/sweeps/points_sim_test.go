@@ -50,7 +50,7 @@ func init() {
 // pointsOf returns the points in a results stream, or nil, and the fingerprints of its seeds.
 func pointsOf(t *testing.T, stream string) (points *report.Points, fingerprints []uint64) {
 	t.Helper()
-	for e, err := range report.Read(strings.NewReader(stream)) {
+	for e, err := range child.Entries(strings.NewReader(stream)) {
 		switch {
 		case err != nil:
 			t.Fatal(err)

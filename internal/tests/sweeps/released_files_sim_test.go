@@ -14,7 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/kernel/native/stub"
-	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/tests/child"
 )
 
 const onlyLose = "-test.run=TestChild/lose"
@@ -112,7 +112,7 @@ func TestReleasedTraceAndEvents(t *testing.T) {
 func TestReleasedResults(t *testing.T) {
 	released := releasedProject(t, "released", "v5").read("results.jsonl")
 	var written bytes.Buffer
-	for e, err := range report.Read(strings.NewReader(released)) {
+	for e, err := range child.Entries(strings.NewReader(released)) {
 		if err == nil {
 			err = json.NewEncoder(&written).Encode(e)
 		}

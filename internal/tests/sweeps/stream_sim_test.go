@@ -87,7 +87,7 @@ func (p project) results(words ...string) (all []report.Entry, reports []*report
 	p.t.Helper()
 	p.write("results", "")
 	p.t.Log(p.run(append(words, "-dst.json=results")...).Out)
-	for e, err := range report.Read(strings.NewReader(p.read("results"))) {
+	for e, err := range child.Entries(strings.NewReader(p.read("results"))) {
 		if err != nil {
 			p.t.Fatal(err)
 		}

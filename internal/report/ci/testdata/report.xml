@@ -2,7 +2,7 @@
 <testsuites>
   <testsuite name="example.com/m" tests="6" failures="2" skipped="2" errors="1">
     <testcase classname="example.com/m" name="TestJoined">
-      <failure message="m_test.go:22: the gauge is off">m_test.go:22: the gauge is off&#xA;TestJoined: 2 of 2 seeds, first seed 1&#xA;It fails without any random fault. No other cause was found.&#xA;rerun: dst test -run &#39;^TestJoined$&#39; example.com/m -dst.seed=1&#xA;</failure>
+      <failure message="m_test.go:22: the gauge is off; a payment is gone">m_test.go:22: the gauge is off; a payment is gone&#xA;TestJoined: 2 of 2 seeds, first seed 1&#xA;It fails without any random fault. No other cause was found.&#xA;rerun: dst test -run &#39;^TestJoined$&#39; example.com/m -dst.seed=1&#xA;</failure>
     </testcase>
     <testcase classname="example.com/m" name="TestKnown">
       <skipped message="skipped"></skipped>

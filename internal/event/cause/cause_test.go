@@ -1,0 +1,67 @@
+package cause
+
+import (
+	"testing"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+)
+
+func TestCompareInSweep(t *testing.T) {
+	crash := point.Needs{{Family: point.Crashes}}
+	pause := point.Needs{{Family: point.Pauses}}
+	panics := func(wording string, r *Requirements) Cause {
+		return Cause{Symptom: Symptom{Key: event.Key{Kind: event.Panic}, Wording: wording}, Requires: r}
+	}
+	located := panics("ann is absent", &Requirements{Faults: crash, Line: "log.go:7", Error: "the session has no leader"})
+	for name, c := range map[string]struct {
+		other Cause
+		want  Match
+	}{
+		"no diagnosis":      {panics("ann is absent", nil), Same},
+		"another word":      {panics("bob is absent", nil), Unknown},
+		"another message":   {panics("the index went back", nil), Different},
+		"no error":          {panics("ann is absent", &Requirements{Faults: crash}), Same},
+		"another error":     {panics("ann is absent", &Requirements{Faults: crash, Error: "cannot open an empty index"}), Different},
+		"another fault":     {panics("ann is absent", &Requirements{Faults: pause}), Different},
+		"an unproven fault": {panics("ann is absent", &Requirements{Faults: pause, Unproven: true}), Unknown},
+	} {
+		if got := Compare(located, c.other, Sweep); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestCompareNights(t *testing.T) {
+	absent := []string{"ann is absent", "bob is absent", "eve is absent"}
+	logs := []string{"it fails\nthe leader changed", "it fails\ncompaction is done", "it fails\nno peer responds at all"}
+	for name, c := range map[string]struct {
+		earlier []string
+		seeds   uint64
+		now     string
+		want    Match
+	}{
+		"a word of all seeds":           {absent[:1], 10, "joe is absent", Unknown},
+		"a word of the only seed":       {absent[:1], 1, "joe is absent", Unknown},
+		"a word that has varied":        {absent, 4, "joe is absent", Same},
+		"few words in many seeds":       {absent, 100, "joe is absent", Unknown},
+		"another word than that":        {absent, 4, "joe is garbled", Unknown},
+		"a new pair of known words":     {[]string{"ann paid bob", "bob paid bob", "bob paid ann"}, 100, "ann paid ann", Same},
+		"another node":                  {[]string{"node a is behind"}, 100, "node b is behind", Same},
+		"one more value":                {[]string{"_ is absent"}, 100, "_ is absent _", Same},
+		"another message":               {absent, 4, "the index went back", Different},
+		"a further error":               {absent[:1], 10, "ann is absent\nthe index went back", Unknown},
+		"one error less":                {[]string{"ann is absent\nthe index went back"}, 10, "ann is absent", Same},
+		"further lines that vary":       {logs, 3, "it fails\nshutting down", Same},
+		"three further lines that stay": {[]string{"it fails\nthe leader changed\ncompaction is done\nno peer responds at all"}, 1, "it fails\nshutting down", Unknown},
+	} {
+		seen := Seen{Seeds: c.seeds}
+		for _, wording := range c.earlier {
+			seen.Symptoms = append(seen.Symptoms, Symptom{Wording: wording})
+		}
+		now := Cause{Symptom: Symptom{Wording: c.now}}
+		if got := Compare(now, Cause{Symptom: seen.Symptoms[0], Seen: seen}, Night); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+)
+
+// Requirements are what a minimized run shows about its bug. They have no hosts, times or values, so they
+// can be compared with those of another seed or another sweep.
+type Requirements struct {
+	Faults point.Needs `json:"faults,omitempty"` // that the failure requires
+	Error  string      `json:"error,omitempty"`  // see [LastError]
+
+	// Disturbances are what the failure requires besides Faults. If it is known to require neither,
+	// Suspects are those that no rerun has ruled out. Causes are compared without both.
+	Disturbances []Disturbance `json:"disturbances,omitempty"`
+	Suspects     []Disturbance `json:"suspects,omitempty"`
+
+	// Line is that of the write that was lost, of the call that the disk has failed, or of the update
+	// that a crash has interrupted. An update in place has the line of its truncation. It identifies the
+	// point better than a file does, since one function may write many.
+	Line string `json:"line,omitempty"`
+
+	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
+
+	// Unproven is set if the faults may only shift the run, or if time ran out before reruns tested them.
+	Unproven bool `json:"unproven,omitempty"`
+}
+
+// A Disturbance names a departure from an ideal machine or network, such as "packet loss".
+type Disturbance string
+
+// endsLike reports whether two failures have one cause, whatever their messages are. Several kinds of
+// faults can damage the same write, so the line takes precedence over them. Without a line, neither
+// the lack of any fault nor the error of an outage tells one bug from another.
+func (r *Requirements) endsLike(s *Requirements) bool {
+	if r.Error == "" || r.Error != s.Error {
+		return false
+	}
+	sameFaults := len(r.Faults) > 0 && slices.Equal(r.Faults, s.Faults)
+	return r.SharesLine(s) || sameFaults && !outage.MatchString(r.Error)
+}
+
+// FitsFaults reports whether a run with some faults can have the cause of a failure of a kind.
+func (r *Requirements) FitsFaults(faults point.Family, kind event.FailureKind) bool {
+	// A leak is in a process that has survived. To that one, the end of a peer is a broken connection.
+	const outages = point.Connections | point.Restarts | point.Crashes
+	if kind == event.Leak && faults.Broad()&outages != 0 {
+		faults |= outages
+	}
+	return faults.Covers(r.Faults.Families())
+}
+
+// compare compares the requirements of two failures with about the same message. One of them may need
+// further faults, which only prepare the others.
+func (r *Requirements) compare(s *Requirements, kind event.FailureKind) Match {
+	own := r.Faults.Families()
+	other := s.Faults.Families()
+	nested := (s.FitsFaults(own, kind) || r.FitsFaults(other, kind)) && (own == 0) == (other == 0)
+	otherError := r.Error != "" && s.Error != "" && !Alike(r.Error, s.Error)
+	switch {
+	case otherError:
+		return Different
+	case nested || r.SharesLine(s) && r.Error == s.Error:
+		return Same
+	case r.Unproven || s.Unproven:
+		return Unknown
+	}
+	return Different
+}
+
+// SharesLine reports whether two causes have a line, and the same one.
+func (r *Requirements) SharesLine(s *Requirements) bool { return r.Line != "" && r.Line == s.Line }
+
+// String says which faults the failure requires.
+func (r *Requirements) String() string {
+	switch {
+	case r.List() == "":
+		return "requires no fault"
+	case r.Unproven || len(r.Suspects) > 0:
+		return "may require " + r.List()
+	}
+	return "requires " + r.List()
+}
+
+// List lists the faults and disturbances.
+func (r *Requirements) List() string {
+	var names []string
+	for _, n := range r.Faults {
+		names = append(names, n.String())
+	}
+	for _, s := range slices.Concat(r.Disturbances, r.Suspects) {
+		names = append(names, string(s))
+	}
+	return strings.Join(names, "; ")
+}

@@ -1,0 +1,153 @@
+package cause
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+)
+
+var (
+	// A sentence starts at the margin, or is an item of a list of errors.
+	sentence = regexp.MustCompile(`^(\pL|\s*[*-] \pL)`)
+
+	// A line that starts with a value is a sentence too, unless it sums up a listing above it.
+	counted = regexp.MustCompile(`^["\d]`)
+
+	// An indented line may be prose if it starts with a word, and does not end as a line of code does.
+	indented = regexp.MustCompile(`^\s+\pL+([:\s].*[^,{(\[])?$`)
+)
+
+// statement returns the lines of a message that say what went wrong. It leaves out the listings and
+// remarks that differ in every run: stacks, diffs, dumps, histories, and lines in parentheses. A line
+// that ends with a colon is joined with the next one. The result has at least one line.
+func statement(message string) []string {
+	const mostLines = 8
+	if !strings.Contains(message, "\n") {
+		return []string{message}
+	}
+	if a, ok := event.ParseAssertion(message); ok {
+		failed, _, _ := strings.Cut(a.Error, "\nDiff:\n")
+		message = strings.TrimSpace(a.Before) + " " + failed + "\n" + a.Remark
+	}
+	first, rest, _ := strings.Cut(message, "\n")
+	lines := []string{first}
+	afterListing := false
+	for line := range strings.Lines(event.WithoutStack(rest)) {
+		line = strings.TrimRight(line, " \t\r\n")
+		counts := isProse(line) || counted.MatchString(line) && !afterListing
+		afterListing = !counts && line != ""
+		if !counts {
+			continue
+		}
+		line = strings.TrimLeft(line, " \t*-")
+		last := len(lines) - 1
+		if above := strings.TrimSpace(lines[last]); above == "" || strings.HasSuffix(above, ":") {
+			lines[last] = strings.TrimSpace(above + " " + line)
+		} else if len(lines) < mostLines {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+func isProse(line string) bool {
+	if sentence.MatchString(line) {
+		return true
+	}
+	if !indented.MatchString(line) {
+		return false
+	}
+	words := strings.Fields(wording(line))
+	values := strings.Count(wording(line), value)
+	return len(words)-values > values
+}
+
+// statementOf returns the statement of a failure without its source line.
+func statementOf(f *event.Failure) []string {
+	lines := statement(cmp.Or(f.Brief, f.Message))
+	lines[0] = strings.TrimPrefix(lines[0], f.Place.String()+": ")
+	return lines
+}
+
+// continuation returns what a statement has joined to the first line of a failure's message.
+func continuation(f *event.Failure, lines []string) string {
+	own := strings.TrimPrefix(f.Identity(), f.Place.String()+": ")
+	joined, ok := strings.CutPrefix(lines[0], strings.TrimSpace(own))
+	if !ok {
+		return ""
+	}
+	return joined
+}
+
+// Statement returns the lines of a failure's message that count in comparisons.
+func Statement(f *event.Failure) string {
+	return strings.Join(statement(cmp.Or(f.Brief, f.Message)), "\n")
+}
+
+// Summary returns what a message says in one line, as for a table.
+func Summary(message string) string {
+	const longest = 200 // bytes of a further line
+	lines := statement(message)
+	for i := 1; i < len(lines); i++ {
+		lines[i] = text.Shorten(lines[i], longest)
+	}
+	return strings.Join(lines, "; ")
+}
+
+// tally matches a remark such as "(6 are missing in all)", which a smaller run may lack.
+var tally = regexp.MustCompile(`(?m) \(\d+ [a-z ]+\)$`)
+
+// Gist returns the leading words of a message's [event.Shape], without short ones, which tend to be names.
+// One check may report several errors, and minimization must not turn one of them into another.
+func Gist(message string) string {
+	const most = 16 // from each line
+	var gist []string
+	for i, line := range statement(tally.ReplaceAllString(message, "")) {
+		if i > 0 {
+			line = wording(line)
+		}
+		limit := len(gist) + most
+		for word := range strings.FieldsSeq(event.Shape(line)) {
+			if len(word) > 2 && len(gist) < limit && !slices.Contains(gist, word) {
+				gist = append(gist, word)
+			}
+		}
+	}
+	return strings.Join(gist, " ")
+}
+
+// LastError returns the wording of the innermost error in the first line of a failure's statement. A short
+// one, such as "EOF", comes with the clauses that wrap it. It returns "" if there is none.
+func LastError(f *event.Failure) string {
+	const fewestWords = 4
+	clauses := strings.Split(statementOf(f.OnFirstReplica())[0], ": ")
+	for i := len(clauses) - 1; i > 0; i-- {
+		words := wording(strings.Join(clauses[i:], ": "))
+		if len(strings.Fields(words))-strings.Count(words, value) >= fewestWords {
+			return words
+		}
+	}
+	return ""
+}
+
+// outage matches the errors that a client gets from any server that is down or stuck.
+var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pipe|no route to host|unreachable|unavailable|` +
+	`timed out|i/o timeout|deadline exceeded|context canceled|closed network connection|\bEOF\b`)
+
+// IsConsequence reports whether a failure only shows that a process is gone, which an earlier failure of
+// its run has ended. A wrong result, a leak or the panic of a host may be another bug.
+func IsConsequence(f, earlier *event.Failure) bool {
+	hostPanics := func(f *event.Failure) bool { return f.Kind == event.Panic && f.Host != "" }
+	endsProcess := earlier.Kind == event.EarlyExit || hostPanics(earlier) && !earlier.Recovered
+	switch {
+	case !endsProcess || hostPanics(f):
+		return false
+	case f.Kind == event.TimedOut || f.Kind == event.Panic:
+		return true
+	}
+	return outage.MatchString(Statement(f))
+}

@@ -1,0 +1,222 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+)
+
+// nextSeed runs the next seed, or takes its result from a worker. A seed that fails in a worker
+// runs again in this process, so reporting needs to know nothing about workers.
+func (h *harness) nextSeed() {
+	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
+	in := input{Run: report.Run{Seed: seed}}
+	remote := h.nextRemote()
+	if remote != nil && remote.CutOff != "" {
+		h.cutOff = remote
+		return
+	}
+	if remote != nil && remote.Busy {
+		h.runner.appeals.NoteLivelock(seed, h.request(in), remote.Run.Steps)
+	}
+	if remote != nil && h.isOldNews(remote) {
+		h.end(remote)
+		before := h.state.get()
+		h.t.Run(in.Subtest(), func(t *testing.T) {
+			t.Logf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
+			testbin.FailRecorded(t)
+		})
+		if testing.Verbose() {
+			h.console.print(string(remote.Output))
+		} else {
+			h.state.dropLog(before)
+		}
+		return
+	}
+	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
+		if remote != nil && h.wouldOverrun(remote.Took) {
+			h.pool.Close()
+		}
+		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
+		var passed bool
+		if remote == nil && h.quiet && h.sweep.Done >= h.opts.Seeds {
+			passed = h.runQuietly(in)
+		} else {
+			passed = h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
+		}
+		if !passed && !testing.Verbose() && h.sweep.Count.Failed > maxListed && slices.Equal(reports, h.sweep.Reports) && len(reports) < maxReports {
+			h.state.dropLog(before) // the block of an earlier seed counts this one
+		}
+		return
+	}
+	h.end(remote)
+	if !testing.Verbose() { // a subtest would stay in memory
+		h.console.print(string(remote.Output))
+		return
+	}
+	h.t.Run(in.Subtest(), func(t *testing.T) {
+		h.console.print(string(remote.Output))
+		if remote.Run.Verdict == report.Skipped {
+			skip(t, "")
+		}
+	})
+}
+
+// isOldNews reports whether a seed that has failed in a worker is too slow to run again only for its
+// report file, since an earlier seed has had its message.
+func (h *harness) isOldNews(r *sweep.Result) bool {
+	// A run beyond a limit may have to end the sweep.
+	special := func(f event.Failure) bool {
+		isLoop := r.Busy || f.Key().IsSpin()
+		return !f.Kind.Repeats() || f.Kind == event.Runaway && !isLoop
+	}
+	repeats := !slices.ContainsFunc(r.Run.Failures, special)
+	if r.Run.Verdict != report.Failed || !repeats || h.opts.Tool != nil {
+		return false
+	}
+	first := &r.Run.Failures[0]
+	slow := r.Run.Steps > diagnose.ManySteps && h.sweep.Count.Failed >= maxListed
+	return (slow || first.Key().IsSpin()) && !h.sweep.IsNew(cause.Of(first))
+}
+
+// runTest runs an input as the test t and reports the result. Remote is its result in a worker,
+// or nil.
+func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
+	running.Lock()
+	defer running.Unlock()
+	h.sweep.Start(in.Run)
+	r := h.runner.timedRun(t, in)
+	if in.file != nil {
+		r = h.regressions.pursue(t, r)
+	}
+	h.runner.doubtFormerNumbers(r)
+	h.endTest(t, r, remote)
+	return r
+}
+
+// runQuietly is like runTest in a subtest, but starts the subtest only if the seed does not pass.
+// It reports whether the subtest has passed.
+func (h *harness) runQuietly(in input) bool {
+	running.Lock()
+	defer running.Unlock()
+	h.sweep.Start(in.Run)
+	r := h.runner.timedRun(h.t, in)
+	if r.result.Run.Verdict != report.Passed {
+		return h.t.Run(in.Subtest(), func(t *testing.T) { h.endTest(t, r, nil) })
+	}
+	h.endTest(h.t, r, nil)
+	return true
+}
+
+// endTest records and reports the result of a first run.
+func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
+	if r.result.CutOff != "" {
+		if remote != nil { // there was no time to repeat its failure
+			r.result.Run = remote.Run
+		}
+		h.cutOff = &r.result
+		if t != h.t {
+			t.SkipNow()
+		}
+		return
+	}
+	o := r.out
+	if remote != nil {
+		adoptRaces(r, remote)
+	}
+	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
+		o.Failures, o.Expected, o.Known = []event.Failure{unrepeated(remote)}, false, false
+		r.result.Run = report.SeedOf(o, false)
+	}
+	r.result.Announced = remote != nil && remote.Announced
+	h.end(&r.result)
+	h.console.printLine(t, r)
+	h.console.noticeUncounted(r)
+	switch r.result.Run.Verdict {
+	case report.Failed:
+		testbin.FailRecorded(t)
+		h.noteRunaway(r)
+		h.diagnoser.reportFailure(t, r)
+		h.reporter.reportLaterRaces(t, r)
+	case report.Expected:
+		h.diagnoser.reportExpected(t, r)
+	case report.Skipped:
+		skip(t, r.logged)
+	}
+}
+
+// skip skips the subtest of a run. It prints no source line, which would take a call of t.Helper
+// at every level for every seed.
+func skip(t *testing.T, logged string) {
+	fmt.Fprint(t.Output(), "t.Skip was called under this seed\n", logged)
+	t.SkipNow()
+}
+
+// unrepeated returns the failure of a worker's run, for a seed that has then passed in this process.
+func unrepeated(remote *sweep.Result) event.Failure {
+	f := remote.Run.Failures[0]
+	if f.Kind == event.Runaway && !remote.Busy {
+		f.Detail = strings.TrimSpace(diagnose.ErrNearLimit.Error() + "\n" + f.Detail)
+		return f
+	}
+	f.Kind, f.Detail = event.Divergence, string(remote.Output)
+	f.Message += "\nbut only in another process: the test or the program depends on something outside the simulation; find it with -dst.check and -dst.trace"
+	return f
+}
+
+// end records the result of a run in this process or in a worker.
+func (h *harness) end(r *sweep.Result) {
+	h.longest = max(h.longest, r.Took)
+	h.diagnoser.spent.SeedTime += r.Took
+	if r.Run.Verdict == report.Passed && !r.Run.Saved {
+		h.diagnoser.expense.add(r.Run.Seed, r.OwnSteps, r.LongestWait)
+	}
+	h.sweep.End(r)
+}
+
+// noteRunaway ends the sweep after a seed that has exceeded a resource limit. A livelock ends it
+// only if most seeds have exceeded one, and so does any limit in a timed sweep.
+func (h *harness) noteRunaway(r *run) {
+	const several = 3
+	o := r.out
+	switch {
+	case r.file != nil || o.Busy:
+	case o.Livelock, o.Runaway && h.set.Timed():
+		h.overruns++
+		h.runaway = h.overruns >= several && 2*h.overruns > h.sweep.Count.Ran
+	default:
+		h.runaway = o.Runaway
+	}
+}
+
+// serve runs a job in a worker.
+func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
+	if job.Rerun != nil {
+		o := h.runner.rerun(job.Seed, *job.Rerun)
+		return &sweep.Result{Summary: o.Summary(), Run: report.Seed{Fingerprint: o.Fingerprint()}}, ""
+	}
+	defer h.state.rewind(h.state.get())
+	if job.Until > 0 {
+		h.sweep.Until = time.UnixMilli(job.Until)
+	}
+	r := h.runner.timedRun(h.t, input{Run: report.Run{Seed: job.Seed}})
+	if r.result.CutOff != "" {
+		return &r.result, ""
+	}
+	h.console.printLine(h.t, r)
+	// The results that a race build has ahead of the sweep are dropped when its share ends.
+	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil && h.set.Race == 0 {
+		announcement = h.test.Name + ": " + h.reporter.newReport(r).Announcement()
+	}
+	return &r.result, announcement
+}

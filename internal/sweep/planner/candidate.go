@@ -1,0 +1,93 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/triage"
+)
+
+const (
+	maxResolved = 3 // the seeds of one row whose causes are found, unless others lack their faults
+	maxAttempts = 6 // the seeds of one row that are diagnosed
+
+	clearSize = 3 // a run with more faults is worth the attempt to find a clearer one
+
+	// seedsPerAttempt is the size of a row, for each of its diagnoses so far, from which a further
+	// seed may show a second cause.
+	seedsPerAttempt = 5
+)
+
+// A Reason says what a diagnosis is for.
+type Reason int
+
+// The reasons, from the most urgent.
+const (
+	FirstOfMessage Reason = iota
+	Retry                 // the earlier seeds were not minimized far enough
+	Unexplained           // the causes of its message so far are unclear, or the seed lacks their faults or words
+	Sequel                // the failure has followed another, whose consequence it may be
+	Confirm               // the seed differs from the earlier ones, but may well have their cause; it is optional
+)
+
+// candidate returns the seed of a row that is diagnosed next, if the row needs another.
+func candidate(row triage.Subject) (Task, bool) {
+	t, ok := nextSeed(row)
+	switch {
+	case t.Reason <= Retry && row.Presumed:
+		t.Reason = Confirm
+		ok = ok && len(row.Findings) == 0
+	case row.Later:
+		t.Reason = max(t.Reason, Sequel)
+	}
+	return t, ok
+}
+
+// nextSeed is like candidate, but ignores the other rows.
+func nextSeed(row triage.Subject) (Task, bool) {
+	findings := row.Findings
+	tried := func(x report.Sample) bool {
+		return slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Run == report.Run{Seed: x.Seed} })
+	}
+	samples := slices.DeleteFunc(slices.Clone(row.Samples), func(x report.Sample) bool { return !x.IsDiagnosable() || tried(x) })
+	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *report.Finding) bool { return f.Cause == nil })
+	spare := len(samples) > 1 && samples[1].Later() == samples[0].Later() && len(findings)+1 < maxAttempts
+	switch {
+	case len(samples) == 0 || len(findings) >= maxAttempts:
+		return Task{}, false
+	case len(findings) == 0:
+		return Task{Sample: samples[0], Reason: FirstOfMessage, Spare: spare}, true
+	case len(resolved) == 0:
+		return Task{Sample: samples[0], Reason: Retry}, true
+	}
+	// lacking returns the index of the first sample that no cause fits, or -1.
+	lacking := func(fits func(*report.Finding, report.Sample) bool) int {
+		return slices.IndexFunc(samples, func(x report.Sample) bool {
+			return !slices.ContainsFunc(resolved, func(f *report.Finding) bool { return fits(f, x) })
+		})
+	}
+	enough := len(resolved) >= maxResolved
+	if i := lacking(explains); i >= 0 && !enough {
+		return Task{Sample: samples[i], Reason: Unexplained}, true
+	}
+	if !slices.ContainsFunc(resolved, isClear) && !enough {
+		return Task{Sample: samples[0], Reason: Unexplained}, true
+	}
+	if i := lacking(matches); i >= 0 {
+		return Task{Sample: samples[i], Reason: Confirm}, true
+	}
+	dissimilar := func(x report.Sample) bool {
+		return !slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Faults.Broad() == x.Families.Broad() })
+	}
+	i := max(slices.IndexFunc(samples, dissimilar), 0)
+	return Task{Sample: samples[i], Reason: Confirm}, !enough && row.Seeds >= seedsPerAttempt*len(findings)
+}
+
+func explains(f *report.Finding, x report.Sample) bool {
+	return f.Explains(x.Families, x.Symptom.Wording)
+}
+
+func matches(f *report.Finding, x report.Sample) bool { return f.Matches(x.Families) }
+
+// isClear reports whether a diagnosis has found a cause with few faults.
+func isClear(f *report.Finding) bool { return f.Cause != nil && f.Size <= clearSize }
