@@ -3,6 +3,7 @@ package sched
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -254,7 +255,12 @@ type Plan struct {
 	Focus      Focus       // not part of the text
 
 	kept map[Decision]Decision // Keep, by identity
+	planHooks
 }
+
+// loadSubject names the line of a plan's text that holds the end of its load. That line has the form of
+// a decision, so that every release can read it.
+const loadSubject Thing = "the millisecond at which the faults and the load end"
 
 // KeepsAll reports whether the plan keeps all decisions of a kind.
 func (p *Plan) KeepsAll(c Choice) bool { return *p.kind(c) }
@@ -369,6 +375,9 @@ func (p *Plan) MarshalText() ([]byte, error) {
 		}
 		fmt.Fprintf(&b, "keep %v %#x %d %s # %s\n", d.Choice, d.Key, d.Nth, rest, text.OneLine(d.comment()))
 	}
+	if end := hook.Of(p).LoadEnd; end > 0 {
+		fmt.Fprintf(&b, "keep %v %#x %d 0x0 0 # %s\n", ChooseOther, loadSubject.Key(), end.Milliseconds(), loadSubject)
+	}
 	if p.ByMark {
 		b.WriteString("by mark\n")
 	}
@@ -458,6 +467,11 @@ func (p *Plan) UnmarshalText(data []byte) error {
 			n, err := numbers(f[2:])
 			if err != nil {
 				return err
+			}
+			if c == ChooseOther && n[0] == loadSubject.Key() {
+				const latest = math.MaxInt64 / 2 / uint64(time.Millisecond)
+				hook.Of(p).LoadEnd = time.Duration(min(n[1], latest)) * time.Millisecond //nolint:gosec // it is bounded
+				break
 			}
 			about, _, _ = strings.Cut(strings.TrimSpace(about), ", at ")
 			p.Keep = append(p.Keep, Decision{Choice: c, Key: n[0], Nth: n[1], Mark: n[2], Again: n[3], About: about, Delay: delay})

@@ -75,6 +75,10 @@ type (
 		StallFree      func(seed uint64) bool         // whether a seed has no stalls under any bound
 		ObserveClock   func(read func())              // has read called in kernel context when Go code reads the wall clock
 	}]
+	planHooks = hook.Private[struct {
+		LoadEnd time.Duration // if not 0, when Chaos and the clients end; in whole milliseconds
+	}]
+
 	machineHooks = hook.Private[struct {
 		Stepped func(d int64)
 		Quirk   func(*Machine, hook.Quirk) uint64 // set by the machine: see Machine.quirk

@@ -52,7 +52,7 @@ const (
 
 // yields reports whether the search has given up on a slow run, and other seeds can use the time better.
 func (q *inquiry) yields() bool {
-	gaveUp := q.search.Slow && q.search.Expired && !q.minimized
+	gaveUp := q.search.Options().Slow && q.search.Expired() && !q.Minimized
 	return gaveUp && (q.Budget.Turn == Closing || q.Budget.Tight)
 }
 
@@ -60,15 +60,19 @@ func (q *inquiry) allowance() time.Duration {
 	if q.yields() {
 		return 0
 	}
-	return min(max(allowanceRuns*q.cost, minAllowance), q.search.Allowance())
+	return min(q.ownAllowance(), q.search.Allowance())
 }
+
+func (q *inquiry) ownAllowance() time.Duration { return max(allowanceRuns*q.cost, minAllowance) }
 
 // allow begins a phase that lasts until a share of the budget is spent, and the diagnosis has made a
 // number of reruns.
-func (q *inquiry) allow(share float64, runs int) {
+func (q *inquiry) allow(share float64, runs int) { q.search.Allow(q.limit(share, runs)) }
+
+func (q *inquiry) limit(share float64, runs int) shrink.Limit {
 	if q.yields() {
-		runs = min(runs, q.search.Runs+1)
+		runs = min(runs, q.search.Runs()+1)
 	}
 	part := func(d time.Duration) time.Duration { return time.Duration(share * float64(d)) }
-	q.search.Limit = shrink.Limit{Deadline: q.start.Add(part(q.Budget.Time)), Allowance: part(q.allowance()), Runs: runs, CPU: part(q.Budget.CPU)}
+	return shrink.Limit{Deadline: q.start.Add(part(q.Budget.Time)), Allowance: part(q.allowance()), Runs: runs, CPU: part(q.Budget.CPU)}
 }

@@ -35,7 +35,7 @@ func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
 	} {
 		for _, width := range []int{1, 7} {
 			q := &inquiry{Case: Case{Budget: Budget{Time: time.Hour, CPU: 6 * time.Minute}}, start: time.Now(), cost: cost}
-			q.search = shrink.Search{Rerunner: stub{width: width, result: func(trial.Input) trial.Summary { return trial.Summary{CPU: cost} }}}
+			q.search = shrink.New(shrink.Options{Rerunner: stub{width: width, result: func(trial.Input) trial.Summary { return trial.Summary{CPU: cost} }}})
 			var list []trial.Input
 			for salt := range uint64(2000) {
 				list = append(list, trial.Input{Plan: &sched.Plan{Salt: salt}})
@@ -44,8 +44,8 @@ func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
 			for i := range list {
 				q.search.Run(list[i], list[i+1:]...)
 			}
-			if q.search.Runs != want {
-				t.Errorf("runs of %v on %d cores: got %d reruns, want %d", cost, width, q.search.Runs, want)
+			if q.search.Runs() != want {
+				t.Errorf("runs of %v on %d cores: got %d reruns, want %d", cost, width, q.search.Runs(), want)
 			}
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // requirements returns what the minimized run has in common with others of its bug, or nil if it still has
 // too many faults to tell.
 func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
-	if !q.minimized || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
+	if !q.Minimized || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
 		return nil
 	}
 	c := new(cause.Requirements)
@@ -145,7 +145,7 @@ func (q *inquiry) pointOf(family point.Family) string {
 	if e := q.firstDiskError(); e != nil && family == point.DiskErrors {
 		return fileOf(e)
 	}
-	scenario := q.search.Scenario.Taken(&q.search.Plan)
+	scenario := q.search.Steps()
 	if scenario == nil {
 		return ""
 	}

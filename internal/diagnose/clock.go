@@ -53,7 +53,7 @@ func (q *inquiry) explainCrossing() (v report.Evidence, chance float64, ok bool)
 	// boundary moves within its gap, or else the time may only have seeded random numbers.
 	const margin, nudge = time.Millisecond, 7 * time.Nanosecond
 	if !q.shifted(shift+c.At+margin).Passed || !q.shifted(shift+c.At-q.Failed.Elapsed()-margin).Passed ||
-		!q.search.Fails(q.shifted(shift+nudge)) && !q.search.Fails(q.shifted(shift-nudge)) || q.search.Expired {
+		!q.search.Fails(q.shifted(shift+nudge)) && !q.search.Fails(q.shifted(shift-nudge)) || q.search.Expired() {
 		return v, 0, false
 	}
 	side, near, otherSide, far := "after", c.Before, "before", c.After
@@ -141,7 +141,7 @@ func (q *inquiry) explainPast() (v report.Evidence, date time.Time, ok bool) {
 // still the cause; so may something that the search had no time to find.
 func (q *inquiry) explainStart() {
 	stall := slices.IndexFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Stall && v.Proof == report.Required })
-	if q.Failed.Clock == nil || q.drawn() || q.search.Expired || stall < 0 && shrink.Stalled(q.search.Made) > 0 {
+	if q.Failed.Clock == nil || q.drawn() || q.search.Expired() || stall < 0 && shrink.Stalled(q.search.Made()) > 0 {
 		return
 	}
 	passes := func(d time.Duration) bool { return q.shifted(d).Passed }

@@ -52,10 +52,10 @@ func (q *inquiry) scheduleMatters() bool {
 	if q.drawn() || q.Failed.Opaque || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
-	if q.search.Settled && q.search.ChaosFaults() > 0 && len(q.chatter) > 0 { // there, it mostly decides which replica leads
+	if q.Settled && q.search.ChaosFaults() > 0 && len(q.chatter) > 0 { // there, it mostly decides which replica leads
 		return false
 	}
-	p := q.search.Plan
+	p := q.search.Plan()
 	p.Calm, p.Deviations = shrink.DefaultSchedule(), nil
 	return q.search.Faults() == 0 || q.search.Run(trial.Input{Plan: &p}).Passed
 }
@@ -73,7 +73,7 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		}
 	}
 	d := &report.Diagnosis{
-		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.AllRuns(), Stall: shrink.Stalled(q.search.Made),
+		Evidence: q.evidence, Complete: !q.search.Expired(), Runs: q.search.AllRuns(), Stall: shrink.Stalled(q.search.Made()),
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
 	}
 	if d.Kind = q.flakiness(); q.drawn() {

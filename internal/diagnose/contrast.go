@@ -196,7 +196,7 @@ func (q *inquiry) selectDepartures(list []report.Departure) []report.Departure {
 func (q *inquiry) survivor() *event.Run {
 	const attempts = 2
 	for salt := range uint64(attempts) {
-		p := q.search.Plan
+		p := q.search.Plan()
 		p.Salt += salt + 1
 		req := trial.Input{Plan: &p}
 		if q.clears(q.search.Run(req)) {

@@ -30,11 +30,11 @@ func (q *inquiry) testDecisions() {
 	}
 	var without []trial.Input
 	add := func(c sched.Choice, removed, kept []sched.Decision) {
-		p := shrink.Only(q.search.Plan, c, kept)
+		p := shrink.Only(q.search.Plan(), c, kept)
 		q.needs, without = append(q.needs, need{choice: c, decisions: removed}), append(without, trial.Input{Plan: &p})
 	}
-	for _, c := range shrink.Kinds(q.search.Made) {
-		list := shrink.Of(c, q.search.Made)
+	for _, c := range shrink.Kinds(q.search.Made()) {
+		list := shrink.Of(c, q.search.Made())
 		single := len(list)
 		switch {
 		case shrink.Timing(c) && !q.scheduleMatters():
@@ -145,7 +145,7 @@ func (q *inquiry) explainDecisions() {
 // race, so the evidence is vague unless they also decide the outcome under other schedules.
 func (q *inquiry) quirks(list []sched.Decision) report.Evidence {
 	v := report.Evidence{Topic: report.Quirk}
-	disturbed := q.search.Faults() > 0 || shrink.Stalled(q.search.Made) > 0
+	disturbed := q.search.Faults() > 0 || shrink.Stalled(q.search.Made()) > 0
 	if disturbed && slices.ContainsFunc(list, shrink.IsLateTimers) {
 		v.Topic = report.Timing
 	}
@@ -173,7 +173,7 @@ func (q *inquiry) decideUnderOtherSchedules(list []sched.Decision) bool {
 	const enough = 3
 	recurred := 0
 	for n := uint64(1); n <= controlSchedules && recurred < enough; n++ {
-		with := q.search.Plan
+		with := q.search.Plan()
 		with.Calm = nil
 		with.Deviations = nil
 		with.Salt += n
@@ -211,7 +211,7 @@ func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
 // random returns the events that a random fault hit. They have evidence of their own.
 func (q *inquiry) random() map[*event.Event]bool {
 	set := map[*event.Event]bool{}
-	for _, d := range q.search.Made {
+	for _, d := range q.search.Made() {
 		if shrink.IsFault(d) {
 			set[q.run.Effects[d]] = true
 		}
@@ -229,7 +229,7 @@ func (q *inquiry) operations(list []sched.Decision) report.Evidence {
 		}
 	}
 	v := report.Evidence{Topic: report.Workload, Clause: "the workload ran " + text.List(names)}
-	if len(list) <= shrink.Few || q.search.Plan.KeepsAll(sched.ChooseOperation) {
+	if len(list) <= shrink.Few || new(q.search.Plan()).KeepsAll(sched.ChooseOperation) {
 		return v
 	}
 	var left []string

@@ -13,7 +13,7 @@ import (
 // exposesOther reports whether a run without a fault fails at another check, and remembers that failure.
 func (q *inquiry) exposesOther(without trial.Input) bool {
 	r := q.search.Run(without)
-	if r.Key == (event.Key{}) || r.Key == q.search.Target.Key {
+	if r.Key == (event.Key{}) || r.Key == q.search.Options().Target.Key {
 		return false
 	}
 	if q.passing == nil {

@@ -84,7 +84,7 @@ func (c *Case) isSlow() bool {
 // An inquiry is a diagnosis in progress.
 type inquiry struct {
 	Case
-	search shrink.Search
+	search *shrink.Search
 	start  time.Time
 	cost   time.Duration // the CPU time of the failing run
 
@@ -101,7 +101,7 @@ type inquiry struct {
 	passing   *trial.Input   // the nearest run that passes, or nil
 	other     *trial.Summary // of that run, if it has another failure instead
 
-	minimized   bool // the search has ended before its time
+	shrink.Reduction
 	mayBeTiming bool // the failure needs the faults only together with its exact timing
 
 	generators bool             // the program seeds random number generators
@@ -123,18 +123,18 @@ func Diagnose(c Case) (*Result, error) {
 	q := &inquiry{Case: c, start: start, cost: first.CPU}
 	timeout := c.Budget.Time / 4
 	if c.Budget.CPU > 0 {
-		timeout = min(timeout, q.allowance()/4)
+		timeout = min(timeout, min(q.ownAllowance(), shrink.MaxAllowance)/4)
 	}
-	target := first.Summary()
-	q.search = shrink.Search{
-		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
+	extent := trial.ToFailure
+	if first.BodySteps == 0 {
+		extent = trial.ToEndOfBody
+	}
+	q.search = shrink.New(shrink.Options{
+		Rerunner: c.Runs, Progress: c.Progress, Extent: extent, Timeout: max(timeout, 10*time.Since(start)),
 		Patience: patience, Spin: c.spinLimit(), Suspects: c.Suspects, Frugal: c.Budget.Tight,
 		Slow: c.isSlow(), Provisional: c.Budget.Turn == Provisional,
-		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
-	}
-	if first.BodySteps == 0 {
-		q.search.Extent = trial.ToEndOfBody
-	}
+		Target: first.Summary(), Start: shrink.Variant{Plan: *c.Plan, Scenario: c.Scenario},
+	})
 
 	// This has no limit, since it takes few runs, and decides whether a hunt fails.
 	var passesFrom time.Time
@@ -160,35 +160,36 @@ func Diagnose(c Case) (*Result, error) {
 	d.Minimized = q.shown.Fingerprint() != c.Failed.Fingerprint()
 	d.Later = q.shown.Failures[1:]
 	d.Cause = q.requirements(d)
-	q.allow(1, q.search.Runs+closingRuns)
+	q.allow(1, q.search.Runs()+closingRuns)
 	q.compare(d)
 	q.offerScenario(d)
-	q.search.Limit.Runs = 0
-	q.search.Limit.CPU = q.search.CPU + time.Second // it takes hundreds of runs, and says least
-	if !q.search.Slow || !q.search.Frugal {
+	brief := q.limit(1, 0)
+	brief.CPU = q.search.CPU() + time.Second // it takes hundreds of runs, and says least
+	q.search.Allow(brief)
+	if !q.search.Options().Slow || !q.Budget.Tight {
 		d.Inevitable = q.inevitable()
 	}
 	return q.result(d), nil
 }
 
 func (q *inquiry) result(d *report.Diagnosis) *Result {
-	s := &q.search
-	scenario := s.Scenario.Taken(&s.Plan)
+	s := q.search
+	scenario := s.Steps()
 	return &Result{
-		Diagnosis: d, Plan: scenario.Plan(s.Plan), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
-		Size: shrink.Size(s.Made), Faults: s.ChaosFaults(), Slow: s.Slow, Passes: s.Statistics(),
+		Diagnosis: d, Plan: scenario.Plan(s.Plan()), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
+		Size: shrink.Size(s.Made()), Faults: s.ChaosFaults(), Slow: q.search.Options().Slow, Passes: s.Statistics(),
 	}
 }
 
 // brief returns a run with the failure whose plan is short, or else the minimized run.
 func (q *inquiry) brief() shrink.Variant {
-	s := &q.search
-	smallest := shrink.Variant{Plan: s.Plan, Scenario: s.Scenario}
+	s := q.search
+	smallest := shrink.Variant{Plan: s.Plan(), Scenario: s.Scenario()}
 	v, ok := s.Brief()
 	if !ok || v.Input().Key() == smallest.Input().Key() || q.shown.Livelock {
 		return smallest
 	}
-	unconfirmed := q.failure.Kind == event.TimedOut && s.Patience > 0
+	unconfirmed := q.failure.Kind == event.TimedOut && s.Patience() > 0
 	if unconfirmed && !s.Fails(q.Runs.Run(trial.Request{Input: v.Input()}).Summary()) {
 		return smallest
 	}
@@ -208,19 +209,19 @@ func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Ru
 
 // recordMinimized examines the run under the search's plan, with the full waits of its checks.
 func (q *inquiry) recordMinimized() error {
-	in := trial.Input{Plan: &q.search.Plan, Scenario: q.search.Scenario}
+	in := trial.Input{Plan: new(q.search.Plan()), Scenario: q.search.Scenario()}
 	if q.Failed.Livelock { // the experiments on a livelock are made only once, and take far longer if recorded
 		q.shown = q.Runs.Run(trial.Request{Input: in})
 		if !q.search.Fails(q.shown.Summary()) {
-			return NotReproduced(q.search.Target.Key.Kind)
+			return NotReproduced(q.search.Options().Target.Key.Kind)
 		}
 	}
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {
-		return NotReproduced(q.search.Target.Key.Kind)
+		return NotReproduced(q.search.Options().Target.Key.Kind)
 	}
-	q.search.Made = summary.Decisions
+	q.search.Accept(q.search.Plan(), summary.Decisions)
 	q.examine(q.shown.Events, q.shown.Failures[0])
 	return nil
 }
@@ -262,7 +263,7 @@ func (q *inquiry) prove(variants ...trial.Input) report.Proof {
 
 // changed returns the request for the minimized run with a change to its injections.
 func (q *inquiry) changed(c trial.Change) trial.Input {
-	return trial.Input{Plan: &q.search.Plan, Change: c}
+	return trial.Input{Plan: new(q.search.Plan()), Change: c}
 }
 
 // filter returns the elements for which keep is true.

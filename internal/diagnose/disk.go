@@ -102,7 +102,7 @@ func (q *inquiry) explainLostData() {
 		first := list[0]
 		together := func(l loss) bool { return l.change.At == first.change.At && l.change.Host == first.change.Host }
 		// Unless minimization has undone the harmless losses, any of them may be the damage.
-		unreduced := q.search.Expired || q.search.Plan.KeepsAll(sched.ChoosePower)
+		unreduced := q.search.Expired() || new(q.search.Plan()).KeepsAll(sched.ChoosePower)
 		if i == 0 || unreduced || first.score[0] == 0 {
 			q.addLosses(filter(list, together))
 		}
@@ -139,7 +139,7 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Details = append(v.Details, "it changed several files of that name: "+text.List(namesakes[:min(len(namesakes), shrink.Few)]))
 	}
 	shown := 3
-	if q.search.Expired { // the one that matters may be any of them
+	if q.search.Expired() { // the one that matters may be any of them
 		shown = 12
 	}
 	for i, l := range list[:min(len(list), shown)] {

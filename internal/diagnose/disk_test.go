@@ -28,13 +28,13 @@ func TestBlamesOnlyTheHostWhoseLossMatters(t *testing.T) {
 			}
 		}
 		harmful := made[filesPerHost]
-		q.search = shrink.Search{
-			Plan: sched.Plan{Keep: made},
-			Made: made,
+		q.search = shrink.New(shrink.Options{
+			Start:  shrink.Variant{Plan: sched.Plan{Keep: made}},
+			Target: trial.Summary{Decisions: made},
 			Rerunner: stub{width: 1, result: func(in trial.Input) trial.Summary {
 				return trial.Summary{Passed: !slices.Contains(in.Plan.Keep, harmful)}
 			}},
-		}
+		})
 		q.testDecisions()
 		q.explainLostData()
 

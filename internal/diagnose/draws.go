@@ -27,7 +27,7 @@ func (q *inquiry) explainDraws() {
 	if q.Failed.Opaque {
 		return
 	}
-	log, failing := new(drawLog), trial.Input{Plan: &q.search.Plan}
+	log, failing := new(drawLog), trial.Input{Plan: new(q.search.Plan())}
 	if !q.search.Fails(q.observed(failing, log.record)) || len(log.sites) == 0 && q.search.Faults() > 0 {
 		return
 	}
@@ -77,9 +77,8 @@ func (q *inquiry) isJitter(p sched.Plan, log *drawLog, fix redraw) bool {
 	}
 	p.Focus.Log = true
 	operations := func(r redraw) []sched.Operation {
-		q.search.Runs++
 		hooks := trial.Hooks{Draws: func() hook.DrawObserver { return log.replay(r) }}
-		return q.search.RunHere(trial.Request{Input: trial.Input{Plan: &p}, Hooks: hooks}).Operations()
+		return q.search.Observe(trial.Request{Input: trial.Input{Plan: &p}, Hooks: hooks}).Operations()
 	}
 	// The first effect of another delay is that a goroutine wakes up at another time.
 	const slack = 2 * time.Microsecond // for computing with other values
@@ -105,8 +104,7 @@ func (q *inquiry) observed(req trial.Input, observer func() hook.DrawObserver) t
 	if !q.search.HasTime() {
 		return trial.Summary{}
 	}
-	q.search.Runs++
-	return q.search.RunHere(trial.Request{Input: req, Hooks: trial.Hooks{Draws: observer}}).Summary()
+	return q.search.Observe(trial.Request{Input: req, Hooks: trial.Hooks{Draws: observer}}).Summary()
 }
 
 func (q *inquiry) replayed(req trial.Input, log *drawLog, r redraw) trial.Summary {
@@ -116,7 +114,7 @@ func (q *inquiry) replayed(req trial.Input, log *drawLog, r redraw) trial.Summar
 // controls returns the search's run without faults and stalls, under several schedules. The first
 // has the default one.
 func (q *inquiry) controls() (list []trial.Input) {
-	plain := q.search.Plan
+	plain := q.search.Plan()
 	for c := range sched.ChooseStall + 1 {
 		if !shrink.Timing(c) && c != sched.ChooseOperation {
 			plain = shrink.Only(plain, c, nil)
@@ -198,7 +196,7 @@ func (q *inquiry) drawEvidence(sites []drawSite) report.Evidence {
 	if v.Clause = strings.Join(last(clauses, most), ", and "); len(sites) > most {
 		v.Clause += ", and likewise in " + text.Count(len(sites)-most, "more place")
 	}
-	if q.search.Expired && len(sites) > 1 {
+	if q.search.Expired() && len(sites) > 1 {
 		v.Clause += " (time ran out, so some of these may not matter)"
 	}
 	v.Details = []string{

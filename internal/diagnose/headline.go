@@ -99,8 +99,8 @@ func (q *inquiry) fragile() bool {
 		return true
 	}
 	// A power loss has a decision for each file, and a rule for each packet.
-	parts := len(shrink.Of(sched.ChoosePower, q.search.Made)) + len(shrink.Of(sched.ChooseRule, q.search.Made))
-	if q.search.Scenario == nil {
+	parts := len(shrink.Of(sched.ChoosePower, q.search.Made())) + len(shrink.Of(sched.ChooseRule, q.search.Made()))
+	if q.search.Scenario() == nil {
 		parts = 0
 	}
 	return q.search.Faults()-parts > 2*shrink.Few
@@ -115,24 +115,24 @@ func (q *inquiry) proven(v *report.Evidence) bool {
 
 // beyondFaults accepts proven evidence, unless time has run out before reruns could test the faults.
 func (q *inquiry) beyondFaults(v *report.Evidence) bool {
-	untested := q.search.Expired && q.search.ChaosFaults() > 0
+	untested := q.search.Expired() && q.search.ChaosFaults() > 0
 	return q.proven(v) && !untested
 }
 
 // onlyCandidate reports whether a crash is proven at its point, or nothing else can be the cause.
 func (q *inquiry) onlyCandidate(v *report.Evidence) bool {
-	alone := (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired
+	alone := (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired()
 	return alone || v.Proof == report.Required && !v.Vague || q.proven(v)
 }
 
 // noBetterCause accepts specific evidence without a proof, unless a search might still find more.
 func (q *inquiry) noBetterCause(v *report.Evidence) bool {
-	return !v.Vague && (v.Proof == report.Required || !q.search.Expired) || q.proven(v)
+	return !v.Vague && (v.Proof == report.Required || !q.search.Expired()) || q.proven(v)
 }
 
 // withoutFault accepts specific evidence if a complete search has left no fault to blame.
 func (q *inquiry) withoutFault(v *report.Evidence) bool {
-	return !v.Vague && q.faultFree() && !q.search.Expired
+	return !v.Vague && q.faultFree() && !q.search.Expired()
 }
 
 func specific(_ *inquiry, v *report.Evidence) bool { return !v.Vague }

@@ -5,14 +5,16 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/sched"
 )
 
 func withOneFault() *inquiry {
 	q := &inquiry{run: new(event.Run)}
-	q.search.Made = []sched.Decision{{Choice: sched.ChooseFault}}
+	q.search = shrink.New(shrink.Options{Target: trial.Summary{Decisions: []sched.Decision{{Choice: sched.ChooseFault}}}})
 	return q
 }
 
@@ -20,7 +22,9 @@ func TestTimingDoesNotLeadUntestedFaults(t *testing.T) {
 	timing := &report.Evidence{Topic: report.Timing, Proof: report.Required, Vague: true}
 	for _, expired := range []bool{false, true} {
 		q := withOneFault()
-		q.search.Expired = expired
+		if expired {
+			expire(q.search)
+		}
 		if leads := topicOf(timing).leads(q, timing); leads == expired {
 			t.Errorf("expired %t: got leads %t", expired, leads)
 		}
@@ -53,8 +57,8 @@ func TestLineOfOneAmongSeveralFaultsNeedsProof(t *testing.T) {
 		{[]point.Step{stop, stop}, nil, ""},
 	} {
 		q := &inquiry{evidence: tt.evidence}
-		q.search.Scenario = &point.Scenario{Steps: tt.steps}
-		q.search.Plan = *q.search.Scenario.Plan(sched.Plan{})
+		scenario := &point.Scenario{Steps: tt.steps}
+		q.search = shrink.New(shrink.Options{Start: shrink.Variant{Plan: *scenario.Plan(sched.Plan{}), Scenario: scenario}})
 		if got := q.pointOf(point.Restarts); got != tt.want {
 			t.Errorf("%d stops, %d races: got the point %q, want %q", len(tt.steps), len(tt.evidence), got, tt.want)
 		}

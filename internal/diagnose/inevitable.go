@@ -40,7 +40,7 @@ func (q *inquiry) inevitable() string {
 			lo = middle
 		}
 	}
-	if hi == q.Failed.Failures[0].At || q.search.Expired {
+	if hi == q.Failed.Failures[0].At || q.search.Expired() {
 		return ""
 	}
 	return fmt.Sprintf("In the original run, failure was inevitable by %s (%d of %[2]d random continuations fail).", text.Span(hi), continuations)

@@ -131,7 +131,7 @@ func (q *inquiry) explainInjections() {
 		v.Disturbance = scriptedDisturbance(in)
 		found := v.Proof == report.Required
 		step := q.needOf(in.Fault)
-		isRequired := slices.Contains(required, k) || q.search.Scenario != nil && step.proof == report.Required
+		isRequired := slices.Contains(required, k) || q.search.Scenario() != nil && step.proof == report.Required
 		switch {
 		case isRequired, found && !needless:
 			v.Proof = report.Required

@@ -49,7 +49,7 @@ func (q *inquiry) landmark(e *event.Event) *event.Event {
 	}
 	shape := event.Shape(name(e))
 	alike := func(m *event.Event) bool { return m.IsMessage() && m.Host == e.Host && event.Shape(name(m)) == shape }
-	if q.search.Expired && len(filter(q.past, alike)) > rare {
+	if q.search.Expired() && len(filter(q.past, alike)) > rare {
 		return nil
 	}
 	return e

@@ -16,7 +16,7 @@ import (
 
 // faultFree reports whether the minimized run has no fault, drawn or scripted.
 func (q *inquiry) faultFree() bool {
-	return q.search.Faults() == 0 && q.search.Scenario.Taken(&q.search.Plan) == nil &&
+	return q.search.Faults() == 0 && q.search.Steps() == nil &&
 		!slices.ContainsFunc(q.run.Injections, func(in *event.Injection) bool { return !isSetting(in.Fault) })
 }
 
@@ -24,8 +24,8 @@ func (q *inquiry) faultFree() bool {
 // fault. It prefers those whose ID is in the failure's message, and then the last ones.
 func (q *inquiry) explainOverlap() {
 	const most = 4
-	many := len(shrink.Of(sched.ChooseOperation, q.search.Made)) > shrink.Few
-	if many && !q.search.Expired { // the failure needs their number, and some always overlap
+	many := len(shrink.Of(sched.ChooseOperation, q.search.Made())) > shrink.Few
+	if many && !q.search.Expired() { // the failure needs their number, and some always overlap
 		return
 	} else if !q.faultFree() || slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Address }) {
 		return

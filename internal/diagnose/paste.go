@@ -20,7 +20,7 @@ const pasteSeeds = 3
 // workload and none of the other decisions of Chaos, so it runs them that way. If they pass, it
 // tries other visits of their points, links with latency, and other seeds.
 func (q *inquiry) offerScenario(d *report.Diagnosis) {
-	s := q.search.Scenario.Taken(&q.search.Plan)
+	s := q.search.Steps()
 	if s == nil {
 		return
 	}
@@ -33,7 +33,7 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 		r := q.paste(script, seed).Summary()
 		// Without Chaos, an exit may only be noticed. The failure that it has displaced then shows it.
 		displaced := q.failure.Kind == event.EarlyExit && q.failure.Displaced != nil && r.Key == q.failure.Displaced.Key()
-		if r.Key != q.search.Target.Key && !displaced || r.Expected != q.search.Target.Expected {
+		if r.Key != q.search.Options().Target.Key && !displaced || r.Expected != q.search.Options().Target.Expected {
 			return false
 		}
 		d.Scenario, d.ScenarioSeed = script.Source(), &seed
@@ -64,19 +64,16 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 
 // paste runs a seed with a script in place of Chaos.
 func (q *inquiry) paste(script point.Script, seed uint64) *trial.Outcome {
-	o := q.Runs.Run(trial.Request{
-		Input: trial.Input{Paste: &script, Timeout: q.search.Timeout},
+	return q.search.RunApart(trial.Request{
+		Input: trial.Input{Paste: &script},
 		Hooks: trial.Hooks{Reseed: func(uint64) uint64 { return seed }},
 	})
-	q.search.Runs++
-	q.search.CPU += o.CPU
-	return o
 }
 
 // recount returns variants of s that count the visits of the whole workload. In the first, each fault
 // keeps its time. In the second, the last fault has the last visit, where no operation repairs it.
 func (q *inquiry) recount(s *point.Scenario) (variants []point.Script) {
-	taken := slices.DeleteFunc(slices.Clone(q.search.Made), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
+	taken := slices.DeleteFunc(slices.Clone(q.search.Made()), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
 	var (
 		steps  []point.Step
 		visits []time.Duration

@@ -122,7 +122,7 @@ const accessMargin = 20 * time.Millisecond
 // watch returns d with the accesses around it, if there is time for a rerun.
 func (q *inquiry) watch(d delay) *delay {
 	window := &event.Window{Host: d.host, From: d.from - accessMargin, To: min(d.to+accessMargin, q.failure.At)}
-	if run := q.recordAccesses(trial.Input{Plan: &q.search.Plan}, window); run != nil {
+	if run := q.recordAccesses(trial.Input{Plan: new(q.search.Plan())}, window); run != nil {
 		d.accesses = run.Accesses
 	}
 	return &d

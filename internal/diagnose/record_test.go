@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -102,17 +103,39 @@ func (r *recorder) RunAll(list []trial.Input) []trial.Summary {
 // begin makes the fixture start before the search for a topic.
 func (r *recorder) begin(q *inquiry, next report.Topic) {
 	old := q.search // it remembers results, which the fixture would lack
-	q.Runs, q.search = r, shrink.Search{
-		Rerunner: r, Extent: old.Extent, Timeout: old.Timeout, Limit: old.Limit, Settled: old.Settled, Runs: old.Runs, CPU: old.CPU,
-		Target: old.Target, Plan: old.Plan, Scenario: old.Scenario, Made: old.Made, Expired: old.Expired,
+	opts := old.Options()
+	target := opts.Target
+	target.Decisions = nil
+	s := state{next, q.failure, q.run, target, old.Plan(), old.Scenario(), old.Made(), old.Expired(), q.Settled, q.evidence, q.explained}
+	q.Runs = r
+	q.search = s.search(shrink.Options{Rerunner: r, Extent: opts.Extent, Timeout: opts.Timeout})
+	q.allow(1, evidenceRuns)
+	r.Reruns = nil
+	r.State, r.err = clone(s)
+}
+
+// search returns a search in the state, without a limit.
+func (s *state) search(opts shrink.Options) *shrink.Search {
+	opts.Target = s.Target
+	opts.Start.Scenario = s.Scenario
+	search := shrink.New(opts)
+	search.Accept(s.Plan, s.Made)
+	if s.Expired {
+		expire(search)
 	}
-	old.Target.Decisions, r.Reruns = nil, nil
-	r.State, r.err = clone(state{next, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.search.Settled, q.evidence, q.explained})
+	return search
+}
+
+// expire lets a search run out of time once.
+func expire(s *shrink.Search) {
+	s.Allow(shrink.Limit{Deadline: time.Unix(1, 0)})
+	s.HasTime()
+	s.Allow(shrink.Limit{})
 }
 
 // finish writes the fixture and ends the process, since later diagnoses are not scored.
 func (r *recorder) finish(q *inquiry, path string) {
-	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired && !q.search.HasTime()
+	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired() && !q.search.HasTime()
 	d, err := encode(r.fixture, verbatim)
 	data, compressErr := d.compress()
 	if err = errors.Join(r.err, err, compressErr, os.WriteFile(path, data, 0o666)); err != nil {
@@ -138,7 +161,7 @@ func init() {
 	i := position(report.Schedule) + 1
 	next := topics[i].name
 	restart := step(func(q *inquiry) {
-		if r.focused || shrink.Stalled(q.search.Made) > 0 || len(q.run.Holds) > 0 {
+		if r.focused || shrink.Stalled(q.search.Made()) > 0 || len(q.run.Holds) > 0 {
 			r.begin(q, next)
 		}
 	})

@@ -19,7 +19,7 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 	if own := c.Failed.Failures[0].Waited; own <= leastSaving*usual {
 		usual = max(usual, own+time.Second)
 	}
-	original := shrink.Search{Target: c.Failed.Summary()}
+	original := shrink.New(shrink.Options{Target: c.Failed.Summary()})
 	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, fullWait, 0} {
 		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
 		if patience > 0 {
@@ -52,7 +52,7 @@ func (c *Case) spinLimit() time.Duration {
 
 // reduce minimizes the run, and records the result with the full waits of its checks.
 func (q *inquiry) reduce() error {
-	s := &q.search
+	s := q.search
 	if q.Checkpoint != nil {
 		s.Resume(q.Checkpoint)
 	}
@@ -65,29 +65,29 @@ func (q *inquiry) reduce() error {
 		if err == nil {
 			break
 		}
-		if s.Patience == 0 {
+		if s.Patience() == 0 {
 			return err
 		}
 		needed := 2 * q.shown.LongestWait
-		if needed <= s.Patience { // the run has another failure in the end, or was only busy
+		if needed <= s.Patience() { // the run has another failure in the end, or was only busy
 			needed = 0
 		}
-		s.Expired = false
-		q.allow(scheduleShare, s.Runs+timingRuns)
+		s.Reopen()
+		q.allow(scheduleShare, s.Runs()+timingRuns)
 		s.Retreat(shrink.Variant{Plan: *q.Plan, Scenario: q.Scenario}, needed)
 	}
-	s.Provisional = false
 	q.testTiming()
-	q.allow(1, s.Runs+evidenceRuns)
+	q.allow(1, s.Runs()+evidenceRuns)
 	return q.reduceSchedule()
 }
 
 // minimize makes the search's run as small as its part of the budget allows.
 func (q *inquiry) minimize() {
-	s := &q.search
-	s.Expired = false
-	q.allow(searchShare, searchRuns)
-	s.Limit.Fruitless = q.Budget.Fruitless
+	s := q.search
+	s.Reopen()
+	limit := q.limit(searchShare, searchRuns)
+	limit.Fruitless = q.Budget.Fruitless
+	s.Allow(limit)
 	if q.Budget.Turn == Closing {
 		s.GiveUp()
 	}
@@ -96,71 +96,69 @@ func (q *inquiry) minimize() {
 	if hunted {
 		q.explainDraws()
 	}
-	s.Minimize()
+	q.Reduction = s.Minimize()
 	if s.Postponed() {
 		return
 	}
-	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
-	s.Settled = s.Settled || s.Slow && s.ChaosFaults() < shrink.Few
-	q.minimized = !s.Expired || s.Settled || s.Isolated()
 	for q.hasFewFaults() {
-		q.allow(scheduleShare, s.Runs+timingRuns)
+		q.allow(scheduleShare, s.Runs()+timingRuns)
 		if !s.RemoveShifter() {
 			break
 		}
 		s.Refine()
 	}
-	affordsDraws := !s.Slow || s.Faults() == 0 && !s.Frugal
+	affordsDraws := !q.search.Options().Slow || s.Faults() == 0 && !q.Budget.Tight
 	if !hunted && affordsDraws {
 		q.explainDraws()
 	}
-	s.Expired = !q.minimized
+	s.Conclude()
 }
 
 // hasFewFaults reports whether minimization has left some faults of Chaos that can be tested singly.
 func (q *inquiry) hasFewFaults() bool {
 	n := q.search.ChaosFaults()
 	few := 0 < n && n < shrink.Few
-	return q.minimized && few && !q.Failed.Opaque
+	return q.Minimized && few && !q.Failed.Opaque
 }
 
 // testTiming finds out whether the failure follows from its faults, or needs their exact timing too.
 func (q *inquiry) testTiming() {
-	s := &q.search
+	s := q.search
 	if !q.hasFewFaults() {
 		return
 	}
 	var ended time.Duration
-	for _, d := range shrink.Of(sched.ChooseFault, s.Made) {
+	for _, d := range shrink.Of(sched.ChooseFault, s.Made()) {
 		if e := q.run.Effects[d]; e != nil {
 			ended = max(ended, e.At, e.End)
 		}
 	}
-	q.allow(scheduleShare, s.Runs+timingRuns)
-	q.mayBeTiming = !s.Recurs(ended) && !s.Expired
-	s.Expired = false
+	q.allow(scheduleShare, s.Runs()+timingRuns)
+	q.mayBeTiming = s.NeedsTiming(ended)
 }
 
 // reduceSchedule narrows the schedule and shortens the stalls, where the failure needs them.
 func (q *inquiry) reduceSchedule() error {
 	const manyOperations = 50
-	s := &q.search
+	s := q.search
 	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
 	// cannot afford the full one.
-	hurried := s.Patience > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience
+	hurried := s.Patience() > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience()
 	// The schedule of a long run takes more reruns than all the rest.
-	tooLong := s.Frugal && len(shrink.Of(sched.ChooseOperation, s.Made)) > manyOperations
-	if s.Slow && (hurried || tooLong) || q.shown.RanAway() {
+	tooLong := q.Budget.Tight && len(shrink.Of(sched.ChooseOperation, s.Made())) > manyOperations
+	if q.search.Options().Slow && (hurried || tooLong) || q.shown.RanAway() {
 		return nil
 	}
-	patience := s.Patience
-	s.Patience = 0
-	defer func() { s.Patience = patience }()
-	narrowed := q.scheduleMatters() && q.narrowSchedule()
-	if narrowed || shrink.Stalled(s.Made) > 0 && !q.drawn() {
-		s.ShortenStalls()
-		s.Expired = s.Expired && !s.Settled
-		return q.recordMinimized()
+	changed := false
+	s.WithFullWaits(func() {
+		narrowed := q.scheduleMatters() && q.narrowSchedule()
+		changed = narrowed || shrink.Stalled(s.Made()) > 0 && !q.drawn()
+		if changed {
+			s.ShortenStalls()
+		}
+	})
+	if !changed {
+		return nil
 	}
-	return nil
+	return q.recordMinimized()
 }

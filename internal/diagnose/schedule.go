@@ -19,20 +19,20 @@ const (
 // narrowSchedule reduces the failing schedule to a few deviations from the default one. It reports
 // whether the search's plan may have changed.
 func (q *inquiry) narrowSchedule() bool {
-	if hasDefaultSchedule(q.search.Plan) && len(q.search.Plan.Deviations) == 0 {
+	if hasDefaultSchedule(q.search.Plan()) && len(q.search.Plan().Deviations) == 0 {
 		return false
 	}
-	q.allow(scheduleShare, q.search.Runs+evidenceRuns)
-	n := narrowing{q, q.search.Plan, q.search.Fails}
+	q.allow(scheduleShare, q.search.Runs()+evidenceRuns)
+	n := narrowing{q, q.search.Plan(), q.search.Fails}
 	n.narrow()
 	if r := q.search.Run(trial.Input{Plan: new(n.plan)}); q.search.Fails(r) {
-		q.search.Plan, q.search.Made = n.plan, r.Decisions
+		q.search.Accept(n.plan, r.Decisions)
 		q.search.Refine() // some decisions were needed only to keep the random schedule in place
-		n.plan = q.search.Plan
+		n.plan = q.search.Plan()
 	}
 	n.sharpen()
-	q.search.Plan = n.plan
-	q.allow(1, q.search.Runs+evidenceRuns)
+	q.search.Accept(n.plan, q.search.Made())
+	q.allow(1, q.search.Runs()+evidenceRuns)
 	return true
 }
 
@@ -41,7 +41,7 @@ func (q *inquiry) explainSchedule() {
 	if !q.scheduleMatters() {
 		return
 	}
-	n := narrowing{q, q.search.Plan, q.search.Fails}
+	n := narrowing{q, q.search.Plan(), q.search.Fails}
 	if hasDefaultSchedule(n.plan) && len(n.plan.Deviations) == 0 {
 		q.explainDefaultSchedule()
 		return
@@ -75,7 +75,7 @@ func (q *inquiry) explainDefaultSchedule() {
 	}
 	var others []trial.Input
 	for salt := range uint64(otherSchedules) {
-		p := q.search.Plan
+		p := q.search.Plan()
 		p.Calm, p.Salt = nil, p.Salt+salt
 		others = append(others, trial.Input{Plan: &p})
 	}
@@ -87,13 +87,13 @@ func (q *inquiry) explainDefaultSchedule() {
 	}
 	n := narrowing{q, *others[0].Plan, func(s trial.Summary) bool { return s.Passed }}
 	n.narrow()
-	if n.plan.Calm, n.plan.Salt = shrink.DefaultSchedule(), q.search.Plan.Salt; !n.try(n.plan) {
+	if n.plan.Calm, n.plan.Salt = shrink.DefaultSchedule(), q.search.Plan().Salt; !n.try(n.plan) {
 		return
 	}
 	n.sharpen()
 	// Only the earliest deviation departs from the failing run itself.
 	races := n.races()
-	if len(races) > 0 && len(races) == len(n.plan.Deviations) && q.independentOfNoise(q.search.Plan, n.plan, races[0].At) {
+	if len(races) > 0 && len(races) == len(n.plan.Deviations) && q.independentOfNoise(q.search.Plan(), n.plan, races[0].At) {
 		q.prove(trial.Input{Plan: &n.plan})
 		q.addDefaultRace(races[0], len(races)-1)
 	}

@@ -57,8 +57,7 @@ func (q *inquiry) focused(p sched.Plan, f sched.Focus) *trial.Outcome {
 	if p.Focus = f; !q.search.HasTime() {
 		return &trial.Outcome{World: sched.New(0), Abandoned: true}
 	}
-	q.search.Runs++
-	return q.search.RunHere(trial.Request{Input: trial.Input{Plan: &p}})
+	return q.search.Observe(trial.Request{Input: trial.Input{Plan: &p}})
 }
 
 // narrow finds the last step of the random schedule that the outcome needs, replaces that step by

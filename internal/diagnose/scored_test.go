@@ -12,12 +12,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/sched"
-	"github.com/google/go-cmp/cmp"
 )
 
 var (
@@ -125,7 +126,7 @@ func (p *player) play(req trial.Request) rerun {
 // setDeadline makes time run out where it did in the recording, and nowhere else.
 func (p *player) setDeadline() {
 	if p.f.OutOfTime && p.played >= len(p.f.Reruns) {
-		p.q.search.Limit.Deadline = time.Unix(1, 0)
+		p.q.search.Allow(shrink.Limit{Deadline: time.Unix(1, 0)})
 	}
 }
 
@@ -140,10 +141,8 @@ func (f *fixture) explain() (string, error) {
 	}
 	p := &player{q: q, f: f}
 	q.Case = Case{Runs: p, Failed: new(trial.Outcome)}
-	q.search = shrink.Search{
-		Rerunner: p, Settled: s.Settled,
-		Target: s.Target, Plan: s.Plan, Scenario: s.Scenario, Made: s.Made, Expired: s.Expired,
-	}
+	q.Settled = s.Settled
+	q.search = s.search(shrink.Options{Rerunner: p})
 	p.setDeadline()
 	q.examine(&run, s.Failure)
 	q.gather(topics[position(s.Topic):])

@@ -57,7 +57,7 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 	}
 	besideKill := slices.ContainsFunc(q.past, isKill) && slices.ContainsFunc(q.past, isNearOrLater)
 	v.Vague = q.search.Faults() > 0 || besideKill ||
-		slices.ContainsFunc(q.search.Made, func(other sched.Decision) bool { return other.Delay > d.Delay })
+		slices.ContainsFunc(q.search.Made(), func(other sched.Decision) bool { return other.Delay > d.Delay })
 	shorter := shrink.Shorter(d.Delay)
 	if shorter > 0 && q.withStall(d, shorter).Passed {
 		v.Details = []string{"the test passes with a stall of " + text.Span(shorter)}
@@ -75,9 +75,9 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 
 // withStall runs the minimized run with another length for one stall.
 func (q *inquiry) withStall(d sched.Decision, length time.Duration) trial.Summary {
-	list := shrink.Of(sched.ChooseStall, q.search.Made)
+	list := shrink.Of(sched.ChooseStall, q.search.Made())
 	list[slices.Index(list, d)].Delay = length
-	return q.search.Run(trial.Input{Plan: new(shrink.Only(q.search.Plan, sched.ChooseStall, list))})
+	return q.search.Run(trial.Input{Plan: new(shrink.Only(q.search.Plan(), sched.ChooseStall, list))})
 }
 
 // overtaker returns the operation of the program that a stall has to outlast.
@@ -86,7 +86,7 @@ func (q *inquiry) overtaker(d sched.Decision, stall *event.Event) (operation, bo
 	passes, fails := shrink.Shorter(d.Delay), d.Delay
 	offset := func(o operation) time.Duration { return time.Duration(o.When - d.At) }
 	var rivals []operation
-	run := q.focused(q.search.Plan, sched.Focus{Step: stall.Stall.Step, Log: true})
+	run := q.focused(q.search.Plan(), sched.Focus{Step: stall.Stall.Step, Log: true})
 	for _, o := range run.Operations() {
 		at := time.Duration(o.When - d.At)
 		if o.Go == stall.Go && at >= fails || stall.At+at > q.failure.At {
@@ -101,7 +101,7 @@ func (q *inquiry) overtaker(d sched.Decision, stall *event.Event) (operation, bo
 		switch middle := (passes + fails) / 2; {
 		case q.search.Fails(q.withStall(d, middle)):
 			fails = middle
-		case q.search.Expired:
+		case q.search.Expired():
 			return operation{}, false
 		default:
 			passes = middle

@@ -20,20 +20,20 @@ type Checkpoint struct {
 }
 
 // Postponed reports whether a provisional search has reached its limit with too many faults.
-func (s *Search) Postponed() bool { return s.Provisional && s.Expired && s.ChaosFaults() > Clear }
+func (s *Search) Postponed() bool { return s.provisional && s.expired && s.ChaosFaults() > Clear }
 
 // AllRuns returns the number of reruns, including those of earlier turns.
-func (s *Search) AllRuns() int { return s.earlierRuns + s.Runs }
+func (s *Search) AllRuns() int { return s.earlierRuns + s.runs }
 
 // GiveUp uses up the reruns of [Limit.Fruitless].
-func (s *Search) GiveUp() { s.effort.fruitless = float64(s.Limit.Fruitless) }
+func (s *Search) GiveUp() { s.effort.fruitless = float64(s.limit.Fruitless) }
 
 // Checkpoint returns the state of the search, which must not be used afterwards.
 func (s *Search) Checkpoint() *Checkpoint {
 	maps.DeleteFunc(s.results, func(_ uint64, r *result) bool { return s.Fails(r.Summary) })
 	return &Checkpoint{
 		Faults: s.ChaosFaults(), Fruitless: int(s.effort.earlier + s.effort.fruitless),
-		runs: s.AllRuns(), smallest: Variant{s.Plan, s.Scenario}, adopted: s.adopted, patience: s.Patience,
+		runs: s.AllRuns(), smallest: Variant{s.plan, s.scenario}, adopted: s.adopted, patience: s.patience,
 		results: s.results, lessons: s.lessons, tallies: s.tallies,
 	}
 }
@@ -42,7 +42,7 @@ func (s *Search) Checkpoint() *Checkpoint {
 func (s *Search) Resume(c *Checkpoint) {
 	s.earlierRuns = c.runs
 	s.adopted = c.adopted
-	s.Patience = c.patience
+	s.patience = c.patience
 	s.results = c.results
 	s.lessons = c.lessons
 	s.tallies = c.tallies

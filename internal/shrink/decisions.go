@@ -85,8 +85,8 @@ func IsLateTimers(d sched.Decision) bool {
 
 // Faults counts the faults in the smallest run so far.
 func (s *Search) Faults() int {
-	return len(slices.DeleteFunc(slices.Clone(s.Made), func(d sched.Decision) bool { return !IsFault(d) }))
+	return len(slices.DeleteFunc(slices.Clone(s.made), func(d sched.Decision) bool { return !IsFault(d) }))
 }
 
 // ChaosFaults counts those of the faults that Chaos injects.
-func (s *Search) ChaosFaults() int { return len(Of(sched.ChooseFault, s.Made)) }
+func (s *Search) ChaosFaults() int { return len(Of(sched.ChooseFault, s.made)) }

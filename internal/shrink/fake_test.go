@@ -82,7 +82,7 @@ func parse(words string) (list []sched.Decision) {
 func (f *fake) search(p *sched.Plan, scenario *point.Scenario) *Search {
 	p = scenario.Plan(*p)
 	target := f.summarize(trial.Input{Plan: p, Scenario: scenario})
-	return &Search{Rerunner: f, Target: target, Plan: *p, Scenario: scenario, Made: target.Decisions}
+	return New(Options{Rerunner: f, Target: target, Start: Variant{Plan: *p, Scenario: scenario}})
 }
 
 func (f *fake) Width() int { return max(f.width, 1) }

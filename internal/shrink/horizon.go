@@ -16,8 +16,8 @@ const noHorizon = time.Duration(math.MaxInt64 / 2)
 
 // lastActivity returns the time of the last operation or fault of Chaos in the smallest run.
 func (s *Search) lastActivity() time.Duration {
-	at := lastOperation(s.Made)
-	for _, d := range Of(sched.ChooseFault, s.Made) {
+	at := lastOperation(s.made)
+	for _, d := range Of(sched.ChooseFault, s.made) {
 		at = max(at, timeOf(d))
 	}
 	return at
@@ -28,10 +28,10 @@ func (s *Search) lastActivity() time.Duration {
 func (s *Search) grace() time.Duration {
 	const margin = 2 * time.Second
 	due := s.failure().At
-	if s.Target.Key.Kind == event.TimedOut { // a wait that has begun outlasts the horizon
+	if s.opts.Target.Key.Kind == event.TimedOut { // a wait that has begun outlasts the horizon
 		due = s.failure().WaitBegan
 	}
-	if !s.Slow || due == 0 {
+	if !s.opts.Slow || due == 0 {
 		return noHorizon
 	}
 	lag := max(due-s.lastActivity(), 0)

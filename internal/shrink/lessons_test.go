@@ -70,16 +70,16 @@ func TestPostponedSearchContinues(t *testing.T) {
 	var checkpoint *Checkpoint
 	for turn := 1; ; turn++ {
 		s := f.search(sched.Whole(), nil)
-		s.Rerunner = c
-		s.Slow = true
-		s.Provisional = true
+		s.opts.Rerunner = c
+		s.opts.Slow = true
+		s.provisional = true
 		if checkpoint != nil {
 			s.Resume(checkpoint)
 		}
-		s.Limit = Limit{Fruitless: 12}
+		s.limit = Limit{Fruitless: 12}
 		s.Minimize()
 		if !s.Postponed() || turn == 100 {
-			if s.ChaosFaults() != 3 || s.AllRuns() == s.Runs {
+			if s.ChaosFaults() != 3 || s.AllRuns() == s.runs {
 				t.Errorf("after %d turns: %s, want 3 faults after several", turn, s.Statistics())
 			}
 			break

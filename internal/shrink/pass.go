@@ -21,7 +21,7 @@ var passes = slices.Concat(coarsePasses, finePasses, scriptPasses)
 var coarsePasses = []pass{
 	{"list", isSlow, (*Search).listFaults},
 	{"quirks", isSlow, (*Search).removeQuirks},
-	{"chaos", isSlow, func(s *Search) { s.tryScenario(Only(s.Plan, sched.ChooseFault, nil), nil) }},
+	{"chaos", isSlow, func(s *Search) { s.tryScenario(Only(s.plan, sched.ChooseFault, nil), nil) }},
 	{"refocus", isSlow, func(s *Search) { s.refocus(briefly) }},
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
@@ -52,23 +52,43 @@ var scriptPasses = []pass{
 
 func always(*Search) bool { return true }
 
-func isSlow(s *Search) bool { return s.Slow }
+func isSlow(s *Search) bool { return s.opts.Slow }
 
-func isSlowAndScripted(s *Search) bool { return s.Slow && s.isScripted() }
+func isSlowAndScripted(s *Search) bool { return s.opts.Slow && s.isScripted() }
 
-func hasFewFaults(s *Search) bool { return s.Slow && s.ChaosFaults() < Few }
+func hasFewFaults(s *Search) bool { return s.opts.Slow && s.ChaosFaults() < Few }
 
 func hasFewDrawnFaults(s *Search) bool { return hasFewFaults(s) && !s.isScripted() }
 
-func isCheapWithFaults(s *Search) bool { return !s.Slow && s.Faults() > 0 }
+func isCheapWithFaults(s *Search) bool { return !s.opts.Slow && s.Faults() > 0 }
 
-func isCheapAndTangled(s *Search) bool { return !s.Slow && drawnFaults(s.Made) > exactFaults }
+func isCheapAndTangled(s *Search) bool { return !s.opts.Slow && drawnFaults(s.made) > exactFaults }
 
-func isStuck(s *Search) bool { return !s.Expired && (s.ChaosFaults() > 1 || drawnFaults(s.Made) > 0) }
+func isStuck(s *Search) bool { return !s.expired && (s.ChaosFaults() > 1 || drawnFaults(s.made) > 0) }
 
-// Minimize replaces s.Plan by smaller plans that fail in the same way, until it finds no more or
+// A Reduction is the result of [Search.Minimize].
+type Reduction struct {
+	Minimized bool // the rest would only shorten the run
+	Settled   bool // the run is slow, and has few faults left
+}
+
+// Reopen begins an attempt at minimization, even if the time for an earlier one has run out.
+func (s *Search) Reopen() { s.expired = false }
+
+// Minimize replaces the plan by smaller plans that fail in the same way, until it finds no more or
 // reaches the limit. Where it can, it replaces the faults of Chaos by the steps of a scenario.
-func (s *Search) Minimize() { s.apply(passes...) }
+func (s *Search) Minimize() Reduction {
+	s.apply(passes...)
+	if s.Postponed() {
+		return Reduction{}
+	}
+	s.settled = s.settled || s.opts.Slow && s.ChaosFaults() < Few
+	s.minimized = !s.expired || s.settled || s.isolated()
+	return Reduction{Minimized: s.minimized, Settled: s.settled}
+}
+
+// Conclude ends that attempt. The search counts as expired only if the run is not minimized.
+func (s *Search) Conclude() { s.expired = !s.minimized }
 
 // Refine removes the decisions that have become needless since Minimize.
 func (s *Search) Refine() { s.apply(finePasses...) }
@@ -114,7 +134,7 @@ func (s *Search) Statistics() string {
 			each += fmt.Sprintf(" %s=%d/%d", t.name, t.successes, t.reruns)
 		}
 	}
-	faults := len(Of(sched.ChooseFault, s.Target.Decisions))
+	faults := len(Of(sched.ChooseFault, s.opts.Target.Decisions))
 	return fmt.Sprintf("faults=%d->%d others=%d->%d reruns=%d%s",
-		faults, s.ChaosFaults(), Size(s.Target.Decisions)-faults, Size(s.Made)-s.ChaosFaults(), total, each)
+		faults, s.ChaosFaults(), Size(s.opts.Target.Decisions)-faults, Size(s.made)-s.ChaosFaults(), total, each)
 }

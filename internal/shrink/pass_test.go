@@ -79,15 +79,15 @@ func TestPasses(t *testing.T) {
 					scenario.Steps = append(scenario.Steps, afterSync(f.action(host)))
 				}
 				s := f.search(sched.Whole(), scenario.Taken(scenario.Plan(sched.Plan{})))
-				s.Slow = tt.slow
-				s.Suspects = []string{"pauses"}
+				s.opts.Slow = tt.slow
+				s.opts.Suspects = []string{"pauses"}
 				s.listFaults()
 				i := slices.IndexFunc(passes, func(p pass) bool { return p.name == tt.pass && p.applies(s) })
-				if i < 0 || s.Target.Passed {
+				if i < 0 || s.opts.Target.Passed {
 					t.Fatal("expected a failing run to which a pass of this name applies")
 				}
 				s.apply(passes[i])
-				_, _, words := f.follow(trial.Input{Plan: &s.Plan, Scenario: s.Scenario})
+				_, _, words := f.follow(trial.Input{Plan: &s.plan, Scenario: s.scenario})
 				if got := words.String(); got != tt.want {
 					t.Errorf("width %d: got %q, want %q (%s)", width, got, tt.want, s.Statistics())
 				}
@@ -114,11 +114,11 @@ func TestSettle(t *testing.T) {
 		f := &fake{decisions: parse(seed + " operation:put*200 loss:a*200")}
 		f.fails = func(r run) bool { return len(r) > len(f.decisions) && r.has(seed+" preempted") }
 		s := f.search(sched.Whole(), nil)
-		s.Slow = true
-		s.Limit = Limit{Runs: 30, CPU: 1}
+		s.opts.Slow = true
+		s.limit = Limit{Runs: 30, CPU: 1}
 		s.Minimize()
-		if s.Runs != want || !s.Expired || s.Settled != (seed != chain) {
-			t.Errorf("with %q: got %d reruns, expired %t, settled %t, want %d reruns", seed, s.Runs, s.Expired, s.Settled, want)
+		if s.runs != want || !s.expired || s.settled != (seed != chain) {
+			t.Errorf("with %q: got %d reruns, expired %t, settled %t, want %d reruns", seed, s.runs, s.expired, s.settled, want)
 		}
 	}
 }
@@ -130,11 +130,11 @@ func TestSearchGoesOnWhileItGains(t *testing.T) {
 		f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40 fault:b fault:x*40 fault:c")}
 		f.fails = func(r run) bool { return len(r) > len(f.decisions) || needed != "" && r.has(needed) }
 		s := f.search(sched.Whole(), nil)
-		s.Slow = true
-		s.Limit = Limit{Fruitless: fruitless, CPU: 1}
+		s.opts.Slow = true
+		s.limit = Limit{Fruitless: fruitless, CPU: 1}
 		s.Minimize()
-		if s.ChaosFaults() != want || (s.Runs > fruitless) != (needed != "") {
-			t.Errorf("needing %q: got %d faults after %d reruns, want %d", needed, s.ChaosFaults(), s.Runs, want)
+		if s.ChaosFaults() != want || (s.runs > fruitless) != (needed != "") {
+			t.Errorf("needing %q: got %d faults after %d reruns, want %d", needed, s.ChaosFaults(), s.runs, want)
 		}
 	}
 }
@@ -145,10 +145,10 @@ func TestIsolated(t *testing.T) {
 		f := &fake{decisions: parse("fault:a fault:x*2 operation:put*200")}
 		f.fails = func(r run) bool { return r.has("fault:a") && len(r) > 200 }
 		s := f.search(sched.Whole(), nil)
-		s.Limit = Limit{Runs: runs, CPU: 1}
+		s.limit = Limit{Runs: runs, CPU: 1}
 		s.Minimize()
-		if !s.Expired || s.Isolated() != want {
-			t.Errorf("after %d reruns: got expired %t, isolated %t (%s)", runs, s.Expired, s.Isolated(), s.Statistics())
+		if !s.expired || s.isolated() != want {
+			t.Errorf("after %d reruns: got expired %t, isolated %t (%s)", runs, s.expired, s.isolated(), s.Statistics())
 		}
 	}
 }
@@ -158,7 +158,7 @@ func TestRefocusShortensLoad(t *testing.T) {
 	f := &fake{decisions: parse(chain + " operation:get*30 operation:repair")}
 	f.fails = func(r run) bool { return r.has(chain) || r.has("crash@g") && !r.has("operation:repair") }
 	s := f.search(sched.Whole(), nil)
-	s.Slow = true
+	s.opts.Slow = true
 	s.refocus(briefly)
 	if s.ChaosFaults() != 1 {
 		t.Errorf("got %s, want one fault", s.Statistics())
@@ -180,7 +180,7 @@ func TestShortenStalls(t *testing.T) {
 	f.fails = func(r run) bool { return parse(r[0])[0].Delay > 1234*time.Microsecond }
 	s := f.search(sched.Whole(), nil)
 	s.ShortenStalls()
-	if got := Stalled(s.Made); got != 1300*time.Microsecond {
+	if got := Stalled(s.made); got != 1300*time.Microsecond {
 		t.Errorf("got a stall of %v, want 1.3ms", got)
 	}
 }
@@ -191,7 +191,7 @@ func TestRemoveShifter(t *testing.T) {
 		f := &fake{decisions: parse("fault:a latency:a")}
 		f.fails = func(r run) bool { return r.has("fault:a") || shifts && r.has("latency:a preempted") }
 		s := f.search(sched.Whole(), nil)
-		s.Plan = Only(s.Plan, sched.ChooseLatency, nil)
+		s.plan = Only(s.plan, sched.ChooseLatency, nil)
 		if found := s.RemoveShifter(); found != shifts || (s.ChaosFaults() == 0) != shifts {
 			t.Errorf("%s: got %t, with %d faults left", name, found, s.ChaosFaults())
 		}

@@ -20,15 +20,15 @@ func (s *Search) reduceExactly() {
 // reduceUntilStuck makes rounds until one removes nothing.
 func (s *Search) reduceUntilStuck() {
 	// A few faults are easiest to follow with the timing that the seed had.
-	loose := s.Faults() > exactFaults || len(Of(sched.ChooseStall, s.Made)) > 0
-	for !s.Expired {
-		before := Size(s.Made)
+	loose := s.Faults() > exactFaults || len(Of(sched.ChooseStall, s.made)) > 0
+	for !s.expired {
+		before := Size(s.made)
 		if loose || s.Faults() == 0 {
 			s.round()
 		} else {
-			s.reduceEach(slices.DeleteFunc(Kinds(s.Made), Timing))
+			s.reduceEach(slices.DeleteFunc(Kinds(s.made), Timing))
 		}
-		if Size(s.Made) == before {
+		if Size(s.made) == before {
 			return
 		}
 	}
@@ -38,14 +38,14 @@ func (s *Search) reduceUntilStuck() {
 func (s *Search) round() {
 	s.countAs("noise", s.removeNoise)
 	s.countAs("kinds", s.removeKinds)
-	s.reduceEach(Kinds(s.Made))
+	s.reduceEach(Kinds(s.made))
 	s.countAs("noise", s.removeNoise)
 }
 
 func (s *Search) reduceEach(kinds []sched.Choice) {
 	for _, c := range kinds {
 		s.countAs(c.String(), func() { s.reduce(c) })
-		if s.exact && len(Of(c, s.Made)) > exactFaults && !Timing(c) {
+		if s.exact && len(Of(c, s.made)) > exactFaults && !Timing(c) {
 			return
 		}
 	}
@@ -54,8 +54,8 @@ func (s *Search) reduceEach(kinds []sched.Choice) {
 // removeNoise tries the default schedule and default timing. Under them, removing a fault disturbs
 // the rest of the run least, so the later passes succeed more often.
 func (s *Search) removeNoise() {
-	untimed := Only(Only(s.Plan, sched.ChooseLatency, nil), sched.ChooseTime, nil)
-	ordered, both := s.Plan, untimed
+	untimed := Only(Only(s.plan, sched.ChooseLatency, nil), sched.ChooseTime, nil)
+	ordered, both := s.plan, untimed
 	ordered.Calm, both.Calm = DefaultSchedule(), DefaultSchedule()
 	_ = s.try(both, ordered, untimed) || s.try(ordered, untimed) || s.try(untimed)
 }
@@ -63,22 +63,22 @@ func (s *Search) removeNoise() {
 // removeKinds tries without stalls, quirks and the kinds of packet faults of which there are many:
 // first without all of them, then without each.
 func (s *Search) removeKinds() {
-	kinds := slices.DeleteFunc(Kinds(s.Made), func(c sched.Choice) bool {
+	kinds := slices.DeleteFunc(Kinds(s.made), func(c sched.Choice) bool {
 		if c == sched.ChooseStall || c == sched.ChooseQuirk {
 			return false
 		}
-		return c < sched.ChooseLoss || c > sched.ChooseRule || len(Of(c, s.Made)) <= Few
+		return c < sched.ChooseLoss || c > sched.ChooseRule || len(Of(c, s.made)) <= Few
 	})
 	if len(kinds) == 0 {
 		return
 	}
-	none := s.Plan
+	none := s.plan
 	for _, c := range kinds {
 		none = Only(none, c, nil)
 	}
 	if !s.try(none) {
 		for _, c := range kinds {
-			s.try(Only(s.Plan, c, nil))
+			s.try(Only(s.plan, c, nil))
 		}
 	}
 	s.removeNoise()
@@ -86,14 +86,14 @@ func (s *Search) removeKinds() {
 
 // reduce looks for the decisions of one kind that the failure needs.
 func (s *Search) reduce(c sched.Choice) {
-	own, most := Of(c, s.Made), 2*Few
+	own, most := Of(c, s.made), 2*Few
 	switch {
 	case c == sched.ChooseFault && s.isScripted(): // a step counts visits from the one before it
 		s.ownWriter().dropSteps()
 		return
-	case Timing(c) && slices.ContainsFunc(s.Made, IsFault):
+	case Timing(c) && slices.ContainsFunc(s.made, IsFault):
 		// Beside a fault, timing mostly decides where the fault lands. Single latencies explain nothing.
-		s.try(Only(s.Plan, c, nil))
+		s.try(Only(s.plan, c, nil))
 		return
 	case c == sched.ChooseStall && s.Faults() > 0:
 		most = 1
@@ -105,25 +105,25 @@ func (s *Search) reduce(c sched.Choice) {
 	// When packets before it are gone, a packet is best found by its content. If that changes from
 	// run to run, as ciphertext does, its number has to do.
 	marked := func(d sched.Decision) bool { return d.Mark != 0 }
-	if slices.ContainsFunc(own, marked) && !slices.ContainsFunc(s.Plan.Keep, marked) {
-		s.Plan.ByMark = true
+	if slices.ContainsFunc(own, marked) && !slices.ContainsFunc(s.plan.Keep, marked) {
+		s.plan.ByMark = true
 		s.bisect(c, own, most)
-		if len(Of(c, s.Made)) <= Few || Timing(c) {
+		if len(Of(c, s.made)) <= Few || Timing(c) {
 			return
 		}
-		byNumber := s.Plan
+		byNumber := s.plan
 		byNumber.ByMark = false
 		s.try(byNumber)
 	}
-	s.bisect(c, Of(c, s.Made), most)
+	s.bisect(c, Of(c, s.made), most)
 }
 
 // bisect keeps those of a chronological list of decisions that the failure needs. If more than most
 // are needed, the rest stay.
 func (s *Search) bisect(c sched.Choice, list []sched.Decision, most int) {
-	only := func(kept []sched.Decision) sched.Plan { return Only(s.Plan, c, kept) }
-	needed, ok := bisect(list, most, s.Rerunner.Width(), only, s.try)
-	if ok && s.Plan.KeepsAll(c) { // list them, so that a changed program does not get others
+	only := func(kept []sched.Decision) sched.Plan { return Only(s.plan, c, kept) }
+	needed, ok := bisect(list, most, s.opts.Rerunner.Width(), only, s.try)
+	if ok && s.plan.KeepsAll(c) { // list them, so that a changed program does not get others
 		s.try(only(needed))
 	}
 }

@@ -29,7 +29,7 @@ func (s *Search) refocusThoroughly() {
 func (s *Search) refocus(attempts int) {
 	defer func() { s.horizon = 0 }()
 	s.trimFaults()
-	if s.Slow && s.ChaosFaults() > Clear {
+	if s.opts.Slow && s.ChaosFaults() > Clear {
 		s.countAs("load", s.shortenLoad)
 	}
 	first := faithfulSamples
@@ -69,7 +69,7 @@ func (s *Search) attemptsFor(size, attempts int) int {
 	switch {
 	case isClear && size <= readable:
 		return attempts * size * size * 5 / 4 / briefly
-	case s.Provisional && s.Slow && !isClear: // its limit ends the turn
+	case s.provisional && s.opts.Slow && !isClear: // its limit ends the turn
 		return 2 * thoroughly
 	}
 	return attempts
@@ -78,8 +78,8 @@ func (s *Search) attemptsFor(size, attempts int) int {
 // trimFaults removes the faults after the one that does the damage, which a check may see much later.
 // The run stays the same up to there.
 func (s *Search) trimFaults() {
-	faults := Of(sched.ChooseFault, s.Made)
-	plan, scenario := s.Plan, s.Scenario
+	faults := Of(sched.ChooseFault, s.made)
+	plan, scenario := s.plan, s.scenario
 	s.expectFailure()
 	sort.Search(len(faults)-1, func(last int) bool {
 		p := Only(plan, sched.ChooseFault, faults[:last+1])
@@ -112,7 +112,7 @@ func (s *Search) searchAgain(list []attempt) *attempt {
 		case s.effort.steps == work && !s.HasTime(): // it has not run
 			return nil
 		}
-		s.lessons.noteMiss(&a, float64(s.effort.steps-work+1)/float64(s.Target.Steps+1))
+		s.lessons.noteMiss(&a, float64(s.effort.steps-work+1)/float64(s.opts.Target.Steps+1))
 	}
 	return nil
 }

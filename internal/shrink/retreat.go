@@ -14,15 +14,15 @@ const PatienceFactor = 3
 // Retreat is called if the smallest run has failed only for lack of patience. It goes back to the last
 // run that fails with the new patience, or else to the original one.
 func (s *Search) Retreat(original Variant, patience time.Duration) {
-	s.Patience = patience
-	s.Settled = false
+	s.patience = patience
+	s.settled = false
 	s.results = nil
 	s.effort.noteProgress()
 	list := slices.Concat([]Variant{original}, s.adopted)
 	s.adopted = nil
-	s.Plan = original.Plan
-	s.Scenario = original.Scenario
-	s.Made = s.Target.Decisions
+	s.plan = original.Plan
+	s.scenario = original.Scenario
+	s.made = s.opts.Target.Decisions
 	s.smallest = nil
 	s.countAs("retreat", func() {
 		variant := func(i int) Variant { return list[i] }
@@ -31,12 +31,12 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 	})
 }
 
-// Isolated reports whether a few faults of Chaos are left, after the search has removed others or has
+// isolated reports whether a few faults of Chaos are left, after the search has removed others or has
 // long tried to. Even if it has then run out of time, reruns can test each of them.
-func (s *Search) Isolated() bool {
+func (s *Search) isolated() bool {
 	const long = 50 // reruns
 	n := s.ChaosFaults()
-	searched := n < len(Of(sched.ChooseFault, s.Target.Decisions)) || s.Runs >= long
+	searched := n < len(Of(sched.ChooseFault, s.opts.Target.Decisions)) || s.runs >= long
 	return searched && 0 < n && n < Few
 }
 

@@ -41,8 +41,8 @@ type sampler struct {
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 	m := &sampler{
-		plan: s.Plan, scenario: s.Scenario, faults: Of(sched.ChooseFault, s.Made),
-		acts: acts, visits: visits, suspects: s.Suspects, grace: s.grace(),
+		plan: s.plan, scenario: s.scenario, faults: Of(sched.ChooseFault, s.made),
+		acts: acts, visits: visits, suspects: s.opts.Suspects, grace: s.grace(),
 		lessons: &s.lessons, random: sched.NewStream(uint64(len(visits)+len(s.lessons.tried)), "sampler"),
 	}
 	m.victim = victimOf(s.failure().Message, acts)
@@ -52,11 +52,11 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 		// act is a gain, since it outlasts edits.
 		m.size = max(len(m.faults), min(len(acts), readable+1), 2)
 	}
-	for _, d := range Of(sched.ChooseFault, s.Target.Decisions) {
+	for _, d := range Of(sched.ChooseFault, s.opts.Target.Decisions) {
 		m.longest = max(m.longest, (timeOf(d)-acts[0].Start)/2)
 	}
-	m.end = max(lastOperation(s.Made), acts[len(acts)-1].At)
-	if load := lastOperation(s.Target.Decisions) - acts[0].Start; s.Slow && load > 0 {
+	m.end = max(lastOperation(s.made), acts[len(acts)-1].At)
+	if load := lastOperation(s.opts.Target.Decisions) - acts[0].Start; s.opts.Slow && load > 0 {
 		m.rest = max(load/restsInLoad, time.Second)
 	}
 	return m

@@ -74,17 +74,17 @@ func (c *cutter) RunAll(list []trial.Input) []trial.Summary {
 func TestOnlyAttemptsHaveAHorizon(t *testing.T) {
 	c := &cutter{fake: &fake{decisions: parse("fault:x*9 fault:a"), fails: needs("fault:a")}}
 	s := c.search(sched.Whole(), nil)
-	s.Rerunner = c
-	s.Slow = true
-	s.Target.At = 12 * time.Second
+	s.opts.Rerunner = c
+	s.opts.Slow = true
+	s.opts.Target.At = 12 * time.Second
 	s.listFaults()
-	faults := Of(sched.ChooseFault, s.Made)
+	faults := Of(sched.ChooseFault, s.made)
 	s.refocus(0)
 	// The last fault is at 9s, and the failure follows 3s later.
 	if want := 17 * time.Second; len(c.horizons) == 0 || c.horizons[0] != want {
 		t.Fatalf("got the horizons %v, want %v", c.horizons, want)
 	}
-	trimmed := Only(s.Plan, sched.ChooseFault, faults[:5])
+	trimmed := Only(s.plan, sched.ChooseFault, faults[:5])
 	if !s.Run(trial.Input{Plan: &trimmed, Scenario: new(point.Scenario)}).Passed {
 		t.Error("a run that was abandoned as an attempt gets no verdict later")
 	}
@@ -104,7 +104,7 @@ func TestSpinAtAnotherLineIsTheSameFailure(t *testing.T) {
 	at := func(name string, line int) trial.Summary {
 		return trial.Summary{Key: event.Key{Kind: event.Runaway, Name: name, Place: event.Frame{Line: line}}}
 	}
-	spin := &Search{Target: at(event.Spin, 1)}
+	spin := New(Options{Target: at(event.Spin, 1)})
 	if !spin.Fails(at(event.Spin, 2)) || spin.Fails(at("livelock", 1)) {
 		t.Error("expected a spin to match any other spin, and nothing else")
 	}
@@ -118,7 +118,7 @@ func TestLivelockAtAnotherLineOfItsLoop(t *testing.T) {
 		}
 		return r
 	}
-	s := &Search{Target: at(1, 2)}
+	s := New(Options{Target: at(1, 2)})
 	if !s.Fails(at(2, 1)) || s.Fails(at(3, 1)) || s.Fails(at(3, 4)) {
 		t.Error("expected a livelock to match only one whose place is in its loop, and the reverse")
 	}

@@ -30,14 +30,14 @@ func drawnFaults(list []sched.Decision) int {
 func (s *Search) script() {
 	faults := s.ChaosFaults()
 	worthOvertime := faults <= Few && !s.isScripted()
-	if faults == 0 || s.Expired && !worthOvertime {
+	if faults == 0 || s.expired && !worthOvertime {
 		return
 	}
 	acts, visits := s.history()
 	if len(acts) == 0 || len(acts) > maxSteps { // a long chain of needless steps would not outlast an edit either
 		return
 	}
-	if s.Settled && s.Frugal && len(acts) >= Few { // there is no time to drop most kills of a restart storm
+	if s.settled && s.opts.Frugal && len(acts) >= Few { // there is no time to drop most kills of a restart storm
 		return
 	}
 	var drafts []draft
@@ -48,8 +48,8 @@ func (s *Search) script() {
 		}
 	}
 	w := &writer{Search: s, chaos: acts[0].Chaos}
-	req := w.request(drafts, withoutActs(s.Plan, acts))
-	req.Extent = s.Extent
+	req := w.request(drafts, withoutActs(s.plan, acts))
+	req.Extent = s.opts.Extent
 	exact := len(drafts) > 0 && w.adopt(drafts, req, s.RunHere(trial.Request{Input: req}).Summary())
 	if !exact {
 		if !s.isScripted() {
@@ -61,7 +61,7 @@ func (s *Search) script() {
 	w.dropSteps()
 	w.simplifySteps()
 	w.roundDurations()
-	if s.Plan.KeepsAll(sched.ChoosePower) && !s.Expired {
+	if s.plan.KeepsAll(sched.ChoosePower) && !s.expired {
 		s.reduce(sched.ChoosePower)
 	}
 }
@@ -70,12 +70,12 @@ func (s *Search) script() {
 func (s *Search) weakenScenario() { s.ownWriter().weakenSteps() }
 
 // isScripted reports whether all faults of Chaos are steps of the scenario.
-func (s *Search) isScripted() bool { return s.Scenario != nil && drawnFaults(s.Made) == 0 }
+func (s *Search) isScripted() bool { return s.scenario != nil && drawnFaults(s.made) == 0 }
 
 // ownWriter returns a writer that starts from the search's scenario.
 func (s *Search) ownWriter() *writer {
-	w := &writer{Search: s, chaos: s.Scenario.Chaos}
-	for _, step := range s.Scenario.Steps {
+	w := &writer{Search: s, chaos: s.scenario.Chaos}
+	for _, step := range s.scenario.Steps {
 		w.drafts = append(w.drafts, draft{step, []point.Step{step}})
 	}
 	return w
@@ -84,7 +84,7 @@ func (s *Search) ownWriter() *writer {
 // history returns the acts of Chaos before the failure, and the visits of the run. There are no acts
 // if they come from several calls of Chaos.
 func (s *Search) history() ([]*track.Act, []track.Visit) {
-	in := trial.Input{Plan: &s.Plan, Scenario: s.Scenario, Extent: s.Extent}
+	in := trial.Input{Plan: &s.plan, Scenario: s.scenario, Extent: s.opts.Extent}
 	o := s.RunHere(trial.Request{Input: in, Record: trial.Record{History: true}})
 	if !s.Fails(o.Summary()) {
 		return nil, nil
@@ -139,12 +139,12 @@ func (w *writer) adopt(drafts []draft, req trial.Input, r trial.Summary) bool {
 // it, so other outcomes get a try too.
 func (w *writer) try(drafts []draft) bool {
 	const redraws = 3
-	list := []trial.Input{w.request(drafts, w.Plan)}
+	list := []trial.Input{w.request(drafts, w.plan)}
 	losesPower := func(d draft) bool { return d.Kind == point.PowerLoss }
 	weakened := slices.ContainsFunc(w.drafts, losesPower) && !slices.ContainsFunc(drafts, losesPower)
-	losesData := len(Of(sched.ChoosePower, w.Made)) > 0 && !weakened
+	losesData := len(Of(sched.ChoosePower, w.made)) > 0 && !weakened
 	for n := uint64(1); n <= redraws && losesData; n++ {
-		list = append(list, w.request(drafts, redrawPower(w.Plan, n)))
+		list = append(list, w.request(drafts, redrawPower(w.plan, n)))
 	}
 	for i, req := range list {
 		if w.adopt(drafts, req, w.Run(req, list[i+1:]...)) {

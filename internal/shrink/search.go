@@ -12,30 +12,39 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
-// that may come next, so a search that finishes has the same result on any number of cores.
-type Search struct {
+// Options say what a search looks for, and how.
+type Options struct {
 	Rerunner trial.Rerunner
 	Target   trial.Summary            // of the run that failed
+	Start    Variant                  // that it has followed
 	Slow     bool                     // there is time for few reruns
 	Frugal   bool                     // other diagnoses need the time more than a slow run needs fewer operations
 	Extent   trial.Extent             // of the reruns that Run makes
 	Timeout  time.Duration            // for one rerun, which may never end without its fault
-	Patience time.Duration            // of the checks in reruns, or 0; it grows with what passing reruns need
+	Patience time.Duration            // of the checks in reruns at first, or 0
 	Spin     time.Duration            // the SpinLimit of reruns that have a Patience
 	Suspects []string                 // kinds of faults that the failure probably needs, the likeliest first
-	Limit    Limit                    // for all reruns so far
 	Progress func(reruns, faults int) // is called between runs, or is nil
 
 	Provisional bool // it can continue later, so it stops at its limit if many faults are left
+}
 
-	Plan     sched.Plan       // the smallest so far that fails like Target
-	Scenario *point.Scenario  // that Plan's steps belong to, or nil; it applies to requests without one
-	Made     []sched.Decision // under Plan, up to the failure
-	Runs     int              // that were looked at
-	CPU      time.Duration    // that they have taken
-	Expired  bool             // some request was not run for lack of time
-	Settled  bool             // a slow run has been reduced to a few faults
+// A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
+// that may come next, so a search that finishes has the same result on any number of cores.
+type Search struct {
+	opts        Options
+	limit       Limit
+	patience    time.Duration // grows with what passing reruns need
+	provisional bool
+
+	plan      sched.Plan
+	scenario  *point.Scenario
+	made      []sched.Decision
+	runs      int
+	cpu       time.Duration
+	expired   bool
+	settled   bool // a slow run has been reduced to a few faults
+	minimized bool // see [Reduction]
 
 	exact    bool           // the values in the message must stay the same too
 	smallest *trial.Summary // of the run under Plan, or nil while that is the target
@@ -48,6 +57,60 @@ type Search struct {
 	current  tally // of the pass that is running
 
 	earlierRuns int // see AllRuns
+}
+
+// New returns a search without a limit.
+func New(opts Options) *Search {
+	return &Search{
+		opts: opts, patience: opts.Patience, provisional: opts.Provisional,
+		plan: opts.Start.Plan, scenario: opts.Start.Scenario, made: opts.Target.Decisions,
+	}
+}
+
+// Options returns those of [New].
+func (s *Search) Options() Options { return s.opts }
+
+// Plan returns the smallest plan so far that fails like the target.
+func (s *Search) Plan() sched.Plan { return s.plan }
+
+// Scenario returns the one that the plan's steps belong to, or nil. It applies to requests without one.
+func (s *Search) Scenario() *point.Scenario { return s.scenario }
+
+// Steps returns the part of the scenario that the plan takes, or nil.
+func (s *Search) Steps() *point.Scenario { return s.scenario.Taken(&s.plan) }
+
+// Made returns the decisions under the plan, up to the failure.
+func (s *Search) Made() []sched.Decision { return s.made }
+
+// Runs returns the number of reruns that were looked at.
+func (s *Search) Runs() int { return s.runs }
+
+// CPU returns the time that the reruns have taken.
+func (s *Search) CPU() time.Duration { return s.cpu }
+
+// Patience returns that of the checks in reruns, or 0.
+func (s *Search) Patience() time.Duration { return s.patience }
+
+// Expired reports whether some request was not run for lack of time.
+func (s *Search) Expired() bool { return s.expired }
+
+// Allow replaces the limit, which applies to all reruns so far.
+func (s *Search) Allow(l Limit) { s.limit = l }
+
+// Accept takes a plan that the caller has seen fail, with the decisions of that run. The search is no
+// longer provisional.
+func (s *Search) Accept(p sched.Plan, made []sched.Decision) {
+	s.plan = p
+	s.made = made
+	s.provisional = false
+}
+
+// WithFullWaits calls f, whose reruns get no patience.
+func (s *Search) WithFullWaits(f func()) {
+	patience := s.patience
+	s.patience = 0
+	f()
+	s.patience = patience
 }
 
 // A Limit says when a search stops making reruns. The zero Limit has no end.
@@ -75,18 +138,18 @@ type result struct {
 
 // HasTime reports whether another rerun may start, and notes if it may not.
 func (s *Search) HasTime() bool {
-	if s.Progress != nil {
-		s.Progress(s.AllRuns(), s.ChaosFaults())
+	if s.opts.Progress != nil {
+		s.opts.Progress(s.AllRuns(), s.ChaosFaults())
 	}
-	l := s.Limit
+	l := s.limit
 	late := !l.Deadline.IsZero() && !time.Now().Before(l.Deadline) //dst:ignore wallclock outside of worlds
-	spent := l.CPU > 0 && s.CPU >= l.Allowance && s.Runs >= l.Runs
-	if l.Fruitless > 0 && s.Slow && !s.Settled {
+	spent := l.CPU > 0 && s.cpu >= l.Allowance && s.runs >= l.Runs
+	if l.Fruitless > 0 && s.opts.Slow && !s.settled {
 		spent = s.effort.fruitless >= float64(l.Fruitless)
 	}
-	overdrawn := l.CPU > 0 && s.CPU >= l.CPU
+	overdrawn := l.CPU > 0 && s.cpu >= l.CPU
 	if late || spent || overdrawn {
-		s.Expired = true
+		s.expired = true
 		return false
 	}
 	return true
@@ -94,8 +157,8 @@ func (s *Search) HasTime() bool {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
-	got, want := r.Cause(), s.Target.Cause()
-	if r.Expected != s.Target.Expected || cause.Compare(got, want, cause.Rerun) != cause.Same {
+	got, want := r.Cause(), s.opts.Target.Cause()
+	if r.Expected != s.opts.Target.Expected || cause.Compare(got, want, cause.Rerun) != cause.Same {
 		return false
 	}
 	return !s.exact || got.Message == want.Message || got.SharesLoop(want)
@@ -122,7 +185,7 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	}
 	if s.results[key] == nil {
 		batch, keys := []trial.Input{req}, []uint64{key}
-		for i := 0; i < len(next) && len(batch) < s.Rerunner.Width(); i++ {
+		for i := 0; i < len(next) && len(batch) < s.opts.Rerunner.Width(); i++ {
 			other := s.complete(next[i])
 			if h := other.Key(); s.results[h] == nil && !slices.Contains(keys, h) {
 				batch, keys = append(batch, other), append(keys, h)
@@ -133,22 +196,22 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 		}
 		for i := range batch {
 			s.hurry(&batch[i])
-			batch[i].Timeout = s.timeout()
-			batch[i].Extent = s.Extent
-			batch[i].FinishWaits = s.Target.Key.Kind == event.TimedOut
+			batch[i].Timeout = s.nextTimeout()
+			batch[i].Extent = s.opts.Extent
+			batch[i].FinishWaits = s.opts.Target.Key.Kind == event.TimedOut
 		}
-		for i, r := range s.Rerunner.RunAll(batch) {
+		for i, r := range s.opts.Rerunner.RunAll(batch) {
 			s.results[keys[i]] = &result{Summary: r}
 		}
 	}
 	r := s.results[key]
 	r.used = true
-	s.Runs++
+	s.runs++
 	s.current.reruns++
-	s.CPU += r.CPU
-	s.effort.add(r.Summary, s.Target.Steps)
-	if s.Patience > 0 {
-		s.Patience = max(s.Patience, PatienceFactor*r.Waited)
+	s.cpu += r.CPU
+	s.effort.add(r.Summary, s.opts.Target.Steps)
+	if s.patience > 0 {
+		s.patience = max(s.patience, PatienceFactor*r.Waited)
 	}
 	if r.Abandoned && req.Horizon > 0 { // its oracles have judged an incomplete history
 		r.Summary = trial.Summary{}
@@ -158,7 +221,7 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
 		r.Summary = trial.Summary{}
 	}
-	isUnrelated := r.Key != s.Target.Key && !s.Fails(r.Summary)
+	isUnrelated := r.Key != s.opts.Target.Key && !s.Fails(r.Summary)
 	if isUnrelated { // it is never adopted, and its decisions take megabytes
 		r.Decisions = nil
 	}
@@ -167,36 +230,51 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 
 // complete gives a request the search's scenario and horizon, unless it has its own.
 func (s *Search) complete(in trial.Input) trial.Input {
-	in.Scenario = cmp.Or(in.Scenario, s.Scenario)
+	in.Scenario = cmp.Or(in.Scenario, s.scenario)
 	in.Horizon = cmp.Or(in.Horizon, s.horizon)
 	return in
 }
 
 // hurry makes a rerun fail before the usual limits, unless the search has no Patience.
 func (s *Search) hurry(in *trial.Input) {
-	if s.Patience > 0 {
-		in.Patience = s.Patience
-		in.SpinLimit = s.Spin
+	if s.patience > 0 {
+		in.Patience = s.patience
+		in.SpinLimit = s.opts.Spin
 	}
 }
 
-// timeout returns the real time for the next rerun, which ends soon after the deadline.
-func (s *Search) timeout() time.Duration {
-	if s.Limit.Deadline.IsZero() {
-		return s.Timeout
+// nextTimeout returns the real time for the next rerun, which ends soon after the deadline.
+func (s *Search) nextTimeout() time.Duration {
+	if s.limit.Deadline.IsZero() {
+		return s.opts.Timeout
 	}
-	left := max(time.Until(s.Limit.Deadline), 0) //dst:ignore wallclock outside of worlds
-	return min(s.Timeout, left+s.Timeout/10)
+	left := max(time.Until(s.limit.Deadline), 0) //dst:ignore wallclock outside of worlds
+	return min(s.opts.Timeout, left+s.opts.Timeout/10)
 }
 
 // RunHere runs a request in this process, even if time has run out.
 func (s *Search) RunHere(req trial.Request) *trial.Outcome {
-	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
-	req.Timeout = s.Timeout
+	req.Scenario = cmp.Or(req.Scenario, s.scenario)
+	req.Timeout = s.opts.Timeout
 	s.hurry(&req.Input)
-	o := s.Rerunner.Run(req)
+	o := s.opts.Rerunner.Run(req)
 	s.current.reruns++
-	s.CPU += o.CPU
+	s.cpu += o.CPU
+	return o
+}
+
+// Observe is like RunHere, but counts toward [Limit.Runs].
+func (s *Search) Observe(req trial.Request) *trial.Outcome {
+	s.runs++
+	return s.RunHere(req)
+}
+
+// RunApart is like Observe, for a request to which the search's scenario and patience do not apply.
+func (s *Search) RunApart(req trial.Request) *trial.Outcome {
+	req.Timeout = s.opts.Timeout
+	o := s.opts.Rerunner.Run(req)
+	s.runs++
+	s.cpu += o.CPU
 	return o
 }
 
@@ -205,7 +283,7 @@ func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) 
 	if !s.Fails(r) {
 		return false
 	}
-	old := trial.Input{Plan: &s.Plan, Scenario: s.Scenario}
+	old := trial.Input{Plan: &s.plan, Scenario: s.scenario}
 	if old.Key() != (trial.Input{Plan: &p, Scenario: scenario}).Key() {
 		s.current.successes++
 		s.adopted = append(s.adopted, Variant{p, scenario})
@@ -214,14 +292,14 @@ func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) 
 		s.effort.noteProgress()
 	}
 	s.smallest = &r
-	s.Plan = p
-	s.Scenario = scenario
-	s.Made = r.Decisions
+	s.plan = p
+	s.scenario = scenario
+	s.made = r.Decisions
 	return true
 }
 
 // failure returns the summary of the smallest run so far.
-func (s *Search) failure() *trial.Summary { return cmp.Or(s.smallest, &s.Target) }
+func (s *Search) failure() *trial.Summary { return cmp.Or(s.smallest, &s.opts.Target) }
 
 // try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
 func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
@@ -229,5 +307,5 @@ func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
 	for i := range next {
 		others = append(others, trial.Input{Plan: &next[i]})
 	}
-	return s.adopt(p, s.Scenario, s.Run(trial.Input{Plan: &p}, others...))
+	return s.adopt(p, s.scenario, s.Run(trial.Input{Plan: &p}, others...))
 }

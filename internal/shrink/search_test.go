@@ -18,7 +18,7 @@ var failed = event.Key{Kind: event.FailedCheck}
 // minimize minimizes a run with the first n decisions of a fake.
 func minimize(f *fake, n int) *Search {
 	s := f.search(sched.Whole(), nil)
-	s.Made = s.Made[:n]
+	s.made = s.made[:n]
 	s.Minimize()
 	return s
 }
@@ -38,12 +38,12 @@ func TestFindsNeededDecisionsAtAnyWidth(t *testing.T) {
 		wide := &fake{decisions: narrow.decisions, fails: narrow.fails, width: 8}
 		one := minimize(narrow, len(all))
 		eight := minimize(wide, len(all))
-		_, _, got := narrow.follow(trial.Input{Plan: &one.Plan})
+		_, _, got := narrow.follow(trial.Input{Plan: &one.plan})
 		if !slices.Equal(got, needed) {
 			t.Fatalf("kept %v, want %v", got, needed)
 		}
-		if !reflect.DeepEqual(one.Plan, eight.Plan) || one.Statistics() != eight.Statistics() {
-			t.Fatalf("width 8: %+v with %s; width 1: %+v with %s", eight.Plan, eight.Statistics(), one.Plan, one.Statistics())
+		if !reflect.DeepEqual(one.plan, eight.plan) || one.Statistics() != eight.Statistics() {
+			t.Fatalf("width 8: %+v with %s; width 1: %+v with %s", eight.plan, eight.Statistics(), one.plan, one.Statistics())
 		}
 		serial += narrow.batches
 		parallel += wide.batches
@@ -56,21 +56,21 @@ func TestFindsNeededDecisionsAtAnyWidth(t *testing.T) {
 func TestIgnoresFaultsAfterTheFailure(t *testing.T) {
 	f := &fake{decisions: parse("fault:x*20 fault:a fault:x*128 fault:b fault:x*30 fault:late"), fails: needs("fault:a fault:b", "fault:late")}
 	s := minimize(f, 150)
-	if want := []sched.Decision{f.decisions[20], f.decisions[149]}; !slices.Equal(s.Made, want) {
-		t.Errorf("kept %v, want %v", s.Made, want)
+	if want := []sched.Decision{f.decisions[20], f.decisions[149]}; !slices.Equal(s.made, want) {
+		t.Errorf("kept %v, want %v", s.made, want)
 	}
 }
 
 func TestAnotherErrorIsAnotherFailure(t *testing.T) {
 	summary := func(message string) trial.Summary { return trial.Summary{Key: failed, Message: message} }
-	s := Search{Target: summary("get key7 from a: checksum mismatch")}
+	s := New(Options{Target: summary("get key7 from a: checksum mismatch")})
 	if !s.Fails(summary("get key12 from b: checksum mismatch")) || s.Fails(summary("get key7 from a: connection refused")) {
 		t.Error("want values to be ignored, and errors to be told apart")
 	}
 }
 
 func TestCountIsValue(t *testing.T) {
-	s := Search{Target: trial.Summary{Key: failed, Message: "v5 is not present (6 are missing in all)"}}
+	s := New(Options{Target: trial.Summary{Key: failed, Message: "v5 is not present (6 are missing in all)"}})
 	if !s.Fails(trial.Summary{Key: failed, Message: "v2 is not present"}) {
 		t.Error("the loss of one value counts as another failure than that of several")
 	}
@@ -79,9 +79,9 @@ func TestCountIsValue(t *testing.T) {
 func TestNoTime(t *testing.T) {
 	f := &fake{decisions: parse("loss:a*3"), fails: needs("")}
 	s := f.search(sched.Whole(), nil)
-	s.Limit.Deadline = time.Unix(1, 0)
+	s.limit.Deadline = time.Unix(1, 0)
 	s.Minimize()
-	if !s.Expired || !s.Plan.Kinds[sched.ChooseLoss] || s.Plan.Calm != nil || !slices.Equal(s.Made, f.decisions) {
+	if !s.expired || !s.plan.Kinds[sched.ChooseLoss] || s.plan.Calm != nil || !slices.Equal(s.made, f.decisions) {
 		t.Errorf("the run changed: %+v", s)
 	}
 }

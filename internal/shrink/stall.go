@@ -20,14 +20,14 @@ func Stalled(made []sched.Decision) (total time.Duration) {
 
 // mergeStalls tries one stall in place of several that may only add up to a delay.
 func (s *Search) mergeStalls() {
-	list := Of(sched.ChooseStall, s.Made)
+	list := Of(sched.ChooseStall, s.made)
 	if len(list) < 2 || len(list) > 2*Few {
 		return
 	}
 	total := lengths[lengthIndex(Stalled(list))+1]
 	slices.SortStableFunc(list, func(a, b sched.Decision) int { return cmp.Compare(b.Delay, a.Delay) })
 	for _, d := range list[:min(len(list), Few)] {
-		if d.Delay = total; s.try(Only(s.Plan, sched.ChooseStall, []sched.Decision{d})) {
+		if d.Delay = total; s.try(Only(s.plan, sched.ChooseStall, []sched.Decision{d})) {
 			return
 		}
 	}
@@ -35,10 +35,13 @@ func (s *Search) mergeStalls() {
 
 // ShortenStalls makes each of a few stalls as short as the failure allows. The result is close to
 // passing, so this is the last pass of a search.
-func (s *Search) ShortenStalls() { s.countAs("shorten", s.shortenStalls) }
+func (s *Search) ShortenStalls() {
+	s.countAs("shorten", s.shortenStalls)
+	s.expired = s.expired && !s.settled
+}
 
 func (s *Search) shortenStalls() {
-	list := Of(sched.ChooseStall, s.Made)
+	list := Of(sched.ChooseStall, s.made)
 	if len(list) > Few {
 		return
 	}
@@ -46,10 +49,10 @@ func (s *Search) shortenStalls() {
 		with := func(n int) sched.Plan {
 			changed := slices.Clone(list)
 			changed[i].Delay = lengths[n]
-			return Only(s.Plan, sched.ChooseStall, changed)
+			return Only(s.plan, sched.ChooseStall, changed)
 		}
 		longest := lengthIndex(list[i].Delay)
-		if n := Boundary(longest+1, 0, s.Rerunner.Width(), with, s.try); n <= longest {
+		if n := Boundary(longest+1, 0, s.opts.Rerunner.Width(), with, s.try); n <= longest {
 			list[i].Delay = lengths[n]
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // timings returns how many other timings are worth a try.
 func (s *Search) timings() uint64 {
 	const slow, cheap = 4, 12
-	if s.Slow {
+	if s.opts.Slow {
 		return slow
 	}
 	return cheap
@@ -32,28 +32,32 @@ func retimed(p sched.Plan, n uint64) sched.Plan {
 // RemoveShifter looks for a fault of Chaos without which the run fails under another timing. It adopts
 // that run, and reports whether there is one. The faults share the attempts.
 func (s *Search) RemoveShifter() (found bool) {
-	faults := Of(sched.ChooseFault, s.Made)
+	faults := Of(sched.ChooseFault, s.made)
 	s.countAs("timings", func() {
 		for i := 0; i < len(faults) && !found; i++ {
-			without := Only(s.Plan, sched.ChooseFault, slices.Delete(slices.Clone(faults), i, i+1))
+			without := Only(s.plan, sched.ChooseFault, slices.Delete(slices.Clone(faults), i, i+1))
 			attempts := max(s.timings()/uint64(len(faults)), 2)
 			for n := uint64(1); n <= attempts && !found; n++ {
-				found = s.tryScenario(retimed(without, n), s.Scenario.Taken(&without))
+				found = s.tryScenario(retimed(without, n), s.scenario.Taken(&without))
 			}
 		}
 	})
 	return found
 }
 
-// Recurs reports whether the smallest run also fails in a random continuation after its faults, or
-// under another timing from its start. Those faults have ended by a given time.
-func (s *Search) Recurs(ended time.Duration) (found bool) {
+// NeedsTiming reports whether the smallest run passes in all random continuations after its faults, and
+// under all other timings from its start. Those faults have ended by a given time. If time runs out, the
+// result is false, and the search does not count as expired.
+func (s *Search) NeedsTiming(ended time.Duration) bool {
+	found := false
 	s.countAs("timings", func() {
 		for n := uint64(1); n <= s.timings() && !found; n++ {
-			future := trial.Input{Plan: &s.Plan, From: ended, Future: n}
-			other := trial.Input{Plan: new(retimed(s.Plan, n))}
+			future := trial.Input{Plan: &s.plan, From: ended, Future: n}
+			other := trial.Input{Plan: new(retimed(s.plan, n))}
 			found = s.Fails(s.Run(future, other)) || s.Fails(s.Run(other))
 		}
 	})
-	return found
+	tested := !s.expired
+	s.expired = false
+	return tested && !found
 }

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -44,7 +45,11 @@ func (r *Rerunner) start() {
 
 func (r *Rerunner) job(req trial.Input) []byte {
 	req.Mode = r.base.Mode
-	return Job{Seed: r.failed.Seed(), Rerun: &req, Plan: (*planFields)(req.Plan)}.encode()
+	job := Job{Seed: r.failed.Seed(), Rerun: &req, Plan: (*planFields)(req.Plan)}
+	if req.Plan != nil {
+		job.LoadEnd = hook.Of(req.Plan).LoadEnd
+	}
+	return job.encode()
 }
 
 // Width counts this process and the workers that have reproduced the failure so far.

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -31,6 +32,7 @@ func TestRerunner(t *testing.T) {
 				os.Exit(3)
 			case j.Rerun.Plan != nil:
 				r.Summary.Decisions = j.Rerun.Plan.Drop
+				r.Summary.At = j.Rerun.LoadEnd(0)
 			}
 			return r, ""
 		})
@@ -52,9 +54,12 @@ func TestRerunner(t *testing.T) {
 	r = p.Rerunner(failed, trial.Input{}, local)
 	wantWidth(r, 3)
 	drop := []sched.Decision{{Key: math.MaxUint64, About: "a > b", At: 5}}
-	got := r.RunAll([]trial.Input{{}, {Future: exits}, {Plan: &sched.Plan{Drop: drop}}})
+	got := r.RunAll([]trial.Input{{}, {Future: exits}, {Plan: new(trial.WithLoadEnd(sched.Plan{Drop: drop}, time.Second))}})
 	if !reflect.DeepEqual(got[:2], []trial.Summary{failed.Summary(), {}}) || !slices.Equal(got[2].Decisions, drop) {
 		t.Errorf("got the summaries %+v", got)
+	}
+	if end := got[2].At; end != 1001*time.Millisecond {
+		t.Errorf("the worker ends the load at %v, want 1.001s", end)
 	}
 	wantWidth(r, 3)
 	r.Close()

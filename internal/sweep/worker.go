@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -27,10 +28,11 @@ import (
 
 // A Job is a run that is requested from a worker.
 type Job struct {
-	Seed  uint64
-	Rerun *trial.Input `json:",omitzero"` // nil for a seed's first run
-	Plan  *planFields  `json:",omitzero"` // carries Rerun.Plan
-	Until int64        `json:",omitzero"` // that of the sweep, in Unix milliseconds
+	Seed    uint64
+	Rerun   *trial.Input  `json:",omitzero"` // nil for a seed's first run
+	Plan    *planFields   `json:",omitzero"` // carries Rerun.Plan
+	LoadEnd time.Duration `json:",omitzero"` // of that plan
+	Until   int64         `json:",omitzero"` // that of the sweep, in Unix milliseconds
 }
 
 // A Result is what a job returns.
@@ -84,6 +86,9 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 	for j := (Job{}); jobs.Decode(&j) == nil; j = (Job{}) {
 		if j.Rerun != nil {
 			j.Rerun.Plan = (*sched.Plan)(j.Plan)
+		}
+		if j.LoadEnd > 0 {
+			hook.Of(j.Rerun.Plan).LoadEnd = j.LoadEnd
 		}
 		r, announcement := run(j)
 		if announcement != "" {

@@ -173,7 +173,7 @@ func variations(o *trial.Outcome) int {
 
 // doubtOf returns why a passing run of a saved failure does not show that its bug is gone, or "".
 func doubtOf(f *saved.Failure, o *trial.Outcome) string {
-	missing := slices.DeleteFunc(o.Missing(), trial.IsLoadEnd)
+	missing := o.Missing()
 	if f.Scenario != nil { // variations make up for the others
 		missing = slices.DeleteFunc(missing, func(d sched.Decision) bool {
 			return !shrink.IsFault(d) || d.Choice == sched.ChoosePower || d.Choice == sched.ChooseRule
