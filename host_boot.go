@@ -9,6 +9,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/life"
@@ -106,7 +107,7 @@ func (h *Host) boot() {
 		main, kind = b.pkg.run, life.Program
 	}
 	b.Process, h.current = h.service.Boot(kind), b
-	hook.Of(h.m.Disk()).CachesZone = b.pkg == nil && !h.w.request.FormerChaos
+	hook.Of(h.m.Disk()).CachesZone = b.pkg == nil && h.w.request.Generation.Has(generation.CachedTimeZone)
 	h.w.checker.WatchOpens(chaosHost{h.m, h})
 	if r := h.w.recorder; r != nil && !h.underTest() {
 		r.Run.Installed = append(r.Run.Installed, h.name)

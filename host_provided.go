@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/errlog"
@@ -147,7 +148,7 @@ func (p provided) Notice(kind *notice.Kind, detail string, args ...any) {
 	p.h.w.warn(kind.With(args...).Detailed(detail))
 }
 
-func (p provided) Tidy() bool { return p.h.w.request.Tidy }
+func (p provided) Generation() generation.Generation { return p.h.w.request.Generation }
 
 func (p provided) GuardDisk(g hook.DiskGuard) {
 	sched.Enter()

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 )
 
@@ -57,12 +58,12 @@ type (
 		ObserveDraws    func(hook.DrawObserver)           // set by the world; called before Run
 		ObserveAccesses func(*World, hook.AccessObserver) // likewise
 
-		UseFormerNumbers func()                      // likewise; see trial.Mode
+		UseFormerNumbers func()                      // likewise; see generation.Numbers
 		WorkFrom         func(n uint64) (was uint64) // set by the world: Workload.From with 64 bits
 
-		Tidy bool // see trial.Mode; set before the run
+		Generation generation.Generation // set before the run
 
-		Quirks bool // hosts may have quirks, unless Tidy is set; set before the run
+		Quirks bool // hosts may have quirks, if their generation has them; set before the run
 
 		NoClauses bool // the observer needs no descriptions of faults
 

@@ -1,6 +1,9 @@
 package sched
 
-import "github.com/dstkit/dst/internal/base/hook"
+import (
+	"github.com/dstkit/dst/internal/base/generation"
+	"github.com/dstkit/dst/internal/base/hook"
+)
 
 // A quirkDraw is a machine's decision about one quirk.
 type quirkDraw struct {
@@ -30,7 +33,7 @@ func runtimeQuirk(p *Process, quirk int) uint64 {
 
 func (w *World) hasQuirks() bool {
 	hooks := hook.In(&w.worldHooks)
-	return hooks.Quirks && !hooks.Tidy
+	return hooks.Quirks && hooks.Generation.Has(generation.Quirks)
 }
 
 // drawQuirk enables a quirk in half of the seeds. It does not use Stream.On, because it may be called

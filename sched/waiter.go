@@ -1,6 +1,9 @@
 package sched
 
-import "github.com/dstkit/dst/internal/base/hook"
+import (
+	"github.com/dstkit/dst/internal/base/generation"
+	"github.com/dstkit/dst/internal/base/hook"
+)
 
 // A Waiter parks one goroutine until it is woken: what a system call waits with. The zero
 // value is ready. Its fields belong to the kernel.
@@ -52,7 +55,7 @@ func (wt *Waiter) Wait(why string) {
 		// One of those events may have killed this process, and woken the goroutine by closing its
 		// descriptors. It must park, so that the engine destroys it. In the saved failures of earlier
 		// releases it ran on, and their later steps depend on that.
-		if p.Dead() && !hook.Of(w).Tidy {
+		if p.Dead() && hook.Of(w).Generation.Has(generation.PromptDeath) {
 			wt.woken = false
 		}
 		if !wt.woken {

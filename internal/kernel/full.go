@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/simfs"
@@ -43,7 +44,7 @@ func (p *Process) firstNewBlock(f *file, c *Call) int64 {
 	}
 	end := start + int64(c.Arg[2])
 	boundary := (start/simfs.PageSize + 1) * simfs.PageSize
-	if hook.Of(p.k.w).Tidy {
+	if !hook.Of(p.k.w).Generation.Has(generation.Allocations) {
 		boundary = max(boundary, (f.node.Size()+simfs.PageSize-1)/simfs.PageSize*simfs.PageSize)
 	} else {
 		boundary += hook.Of(p.fs).Backed(f.node, boundary, end-boundary)

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
@@ -146,7 +147,7 @@ func (f *file) arrivals() (unit, unread int) {
 
 // missesReadiness reports whether a close overtakes a readiness that came just before it.
 func (pd *pollDesc) missesReadiness() bool {
-	if hooks := hook.Of(pd.k.w); hooks.Tidy || !hooks.Quirks {
+	if hooks := hook.Of(pd.k.w); !hooks.Generation.Has(generation.Quirks) || !hooks.Quirks {
 		return pd.k.lazy
 	}
 	return pd.p.m.quirk(hook.LatePoller) != 0

@@ -3,6 +3,7 @@ package hook
 import (
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
@@ -36,8 +37,8 @@ type Node interface {
 	// LastError returns the message of the error among the host's last lines of output, or "".
 	LastError() string
 
-	// Tidy reports whether the run has trial.Mode.Tidy.
-	Tidy() bool
+	// Generation returns that of the run.
+	Generation() generation.Generation
 
 	// Healing reports whether a function of a dst.Fault is running.
 	Healing() bool

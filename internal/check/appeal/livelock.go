@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -123,7 +124,7 @@ func (h *hearing) doubtsLivelock() bool {
 // shortIntervals allows a higher pace to a run that is only periodic, as with frequent heartbeats: it
 // slows down if its pauses last longer, and no fault has made it busy. A livelock may still follow.
 func shortIntervals(h *hearing) *trial.Input {
-	if !h.doubtsLivelock() || h.in.Tidy {
+	if !h.doubtsLivelock() || !h.in.Generation.Has(generation.FurtherChecks) {
 		return nil
 	}
 	pace := h.in.Watch.Pace

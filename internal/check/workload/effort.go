@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -42,7 +43,7 @@ var (
 // inShare reports whether the seed belongs to a share. Earlier releases left nothing out, and their
 // saved failures need the same run.
 func (w *Checker) inShare(s share) bool {
-	return w.sw.Seed()%uint64(s) == 1 || w.request.FormerNumbers
+	return w.sw.Seed()%uint64(s) == 1 || !w.request.Generation.Has(generation.Numbers)
 }
 
 // isChosen is like inShare, but also honors a request for a thorough run.
@@ -92,7 +93,7 @@ func (w *Checker) awaitKnown() (forgo func(failure func() event.Failure) bool) {
 		last += smallRun
 	}
 	return func(failure func() event.Failure) bool {
-		if w.request.FormerNumbers || w.request.Known == nil || w.sw.Steps() <= last {
+		if !w.request.Generation.Has(generation.Numbers) || w.request.Known == nil || w.sw.Steps() <= last {
 			return false
 		}
 		f := failure()

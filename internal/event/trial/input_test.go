@@ -13,7 +13,7 @@ func TestKeyTellsRunsApart(t *testing.T) {
 	crash := point.Scenario{Steps: []point.Step{{Action: point.Action{Kind: point.Crash}}}}
 	inputs := map[string]trial.Input{
 		"plain":    {},
-		"mode":     {Mode: trial.Mode{Tidy: true}},
+		"mode":     {Mode: trial.Mode{Generation: 11}},
 		"extent":   {Extent: trial.ToFailure},
 		"watch":    {Watch: trial.Watch{Steps: 1}},
 		"plan":     {Plan: sched.Whole()},

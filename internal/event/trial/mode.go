@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -22,17 +23,8 @@ type Mode struct {
 	// failure of the same seed can be diagnosed.
 	Ignore string `json:",omitempty"`
 
-	// FormerNumbers selects the random numbers and the order of maps of the releases that wrote saved
-	// failures up to version 9. Consecutive numbers are correlated, so only their files run with it.
-	FormerNumbers bool `json:",omitempty"`
-
-	// FormerChaos makes Chaos draw its faults as for saved failures up to version 10: none at lines or in
-	// sequences, no rounds, and the same targets for all callers.
-	FormerChaos bool `json:",omitempty"`
-
-	// Tidy makes the run as for saved failures up to version 11. Where Linux or Go may do one of several
-	// things, the machine does the neatest, and the seed has no say.
-	Tidy bool `json:",omitempty"`
+	// Generation is that of the saved failure or the fuzz input that the run is for.
+	Generation generation.Generation `json:",omitempty"`
 
 	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
 	// the same until its faults have ended.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -64,4 +65,6 @@ func (e *Engine) damagedFirst(hosts []Host) []Host {
 }
 
 // isDamaged reports whether h has lasting damage.
-func (e *Engine) isDamaged(h Host) bool { return e.has(lastingDamage) && slices.Contains(e.damaged, h) }
+func (e *Engine) isDamaged(h Host) bool {
+	return e.has(generation.LastingDamage) && slices.Contains(e.damaged, h)
+}

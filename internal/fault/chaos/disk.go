@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -22,7 +23,7 @@ func drawDisk(d *sched.Stream) (chance float64, latency time.Duration) {
 func (f *fault) fail(s *scene, err syscall.Errno) {
 	h := f.claim(disk)
 	f.Text = fmt.Sprintf("%v's disk failed a call with %s", h, point.ErrorName(err))
-	partial := err == syscall.ENOSPC && s.Call.Straddles && f.e.has(partialWrites)
+	partial := err == syscall.ENOSPC && s.Call.Straddles && f.e.has(generation.PartialWrites)
 	if partial {
 		f.Text += " after storing a part of its data"
 	}

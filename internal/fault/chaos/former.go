@@ -1,8 +1,12 @@
 package chaos
 
-import "slices"
+import (
+	"slices"
 
-// A formerMix holds the choices of the generations before [portfolio]. Only their saved failures
+	"github.com/dstkit/dst/internal/base/generation"
+)
+
+// A formerMix holds the choices of the generations before [generation.Portfolio]. Only their saved failures
 // run the code in this file, so none of its draws may change.
 type formerMix struct {
 	morePower       bool   // see Engine.favorPowerLosses
@@ -13,10 +17,13 @@ type formerMix struct {
 
 const formerDiskWeight = 0.5
 
+// has reports whether the run's generation has a feature.
+func (e *Engine) has(f generation.Feature) bool { return e.config.Mode.Generation.Has(f) }
+
 func (e *Engine) drawFormerPreset() *preset {
 	slots := []string{mixed, inSequence, atLines, atLines, atLines, atLines}
 	switch {
-	case !e.has(profiles):
+	case !e.has(generation.Profiles):
 		return presetNamed(mixed)
 	case mayReplicate(e):
 		slots = []string{onlyPauses, inSequence, atLines, atLines, atLines, onlyPauses}
@@ -26,11 +33,16 @@ func (e *Engine) drawFormerPreset() *preset {
 	return presetNamed(slots[e.draws("style", 0).N(len(slots))])
 }
 
-func (e *Engine) drawFormerLeanings() {
+func (e *Engine) drawFormerExtras() {
 	sparing := e.draws("no restarts", 0)
-	e.former.morePower = e.has(profiles) && e.draws("more power losses", 0).N(8) > 0
+	e.former.morePower = e.has(generation.Profiles) && e.draws("more power losses", 0).N(8) > 0
 	e.former.sparesProcesses = sparing.N(5) == 0 && e.config.KeepsDamage
 	e.former.onlyDiskErrors = sparing.N(2) == 0
+	for _, k := range e.possible() {
+		if k.draw == nil {
+			e.drawFormerExtra(k)
+		}
+	}
 }
 
 func (e *Engine) drawFormerExtra(k *kind) {
@@ -93,7 +105,7 @@ func (e *Engine) sparing(candidates []*kind) []*kind {
 // replicas with a leader, which a pause can depose. Only then does the profile onlyPauses begin, in
 // which one pause at a line follows another, while the other replicas are healthy.
 func (e *Engine) noteStore(h Host) {
-	if e.has(portfolio) || e.profile.name != onlyPauses || e.had == onlyPauses {
+	if e.has(generation.Portfolio) || e.profile.name != onlyPauses || e.had == onlyPauses {
 		return
 	}
 	if slices.Contains(e.former.stores, h) || !e.IsTarget(h) {

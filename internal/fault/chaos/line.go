@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -19,7 +20,7 @@ var (
 	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
 		lengths := f.pauseSpan()
 		length := f.e.drawLength(d, lengths)
-		if f.e.has(portfolio) && lengths != briefPauses {
+		if f.e.has(generation.Portfolio) && lengths != briefPauses {
 			length = f.prolong(length)
 		}
 		f.pause(length)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/sched"
 )
@@ -12,9 +13,9 @@ import (
 // themselves, so all presets that a test can have get the same share of its seeds.
 type preset struct {
 	name  string
-	finds string     // the kind of bug that it is for
-	needs string     // what a test must have for it
-	since generation // the first that draws it, or 0
+	finds string             // the kind of bug that it is for
+	needs string             // what a test must have for it
+	since generation.Feature // that it belongs to, or 0
 
 	main     func(*kind) bool   // selects the kinds that it concentrates on, or is nil
 	requires func(*Engine) bool // a precondition besides a possible main kind, or nil

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -35,11 +36,11 @@ const (
 // other. Some limit the possible kinds, though, so their order matters.
 func (e *Engine) drawProfile() {
 	c, p := &e.config, &e.profile
-	p.preset = pick(e.has(portfolio), e.drawPreset, e.drawFormerPreset)()
-	if e.has(profiles) && c.Kinds&crashes != 0 && p.name != onlyPower {
+	p.preset = pick(e.has(generation.Portfolio), e.drawPreset, e.drawFormerPreset)()
+	if e.has(generation.Profiles) && c.Kinds&crashes != 0 && p.name != onlyPower {
 		p.sparesPower = c.Kinds&powerLosses == 0 || p.name == noPower || e.draws("no power losses", 0).N(4) == 0
 	}
-	if d := e.draws("rounds", 0); e.has(profiles) && c.repeats == nil && d.N(8) > 0 {
+	if d := e.draws("rounds", 0); e.has(generation.Profiles) && c.repeats == nil && d.N(8) > 0 {
 		p.rounds = rounds{length: e.drawLength(d, roundLengths), limit: 0.3 + 0.3*d.Float64()}
 	}
 	_, p.pace = e.drawMix(timed(e.possible()), everything)
@@ -64,14 +65,16 @@ func (e *Engine) drawProfile() {
 	}
 	e.drawLeanings()
 	p.extras = map[*kind]float64{}
+	pick(e.has(generation.Portfolio), e.drawExtras, e.drawFormerExtras)()
+}
+
+func (e *Engine) drawExtras() {
 	for _, k := range e.possible() {
 		if k.draw == nil {
-			pick(e.has(portfolio), e.drawExtra, e.drawFormerExtra)(k)
+			e.drawExtra(k)
 		}
 	}
-	if e.has(portfolio) {
-		e.ensureMainKind()
-	}
+	e.ensureMainKind()
 }
 
 // drawSides decides whether the run is narrow or broad. A narrow run has only its main kinds, so a
@@ -107,9 +110,6 @@ func (e *Engine) favors(k *kind) bool {
 func (e *Engine) drawLeanings() {
 	e.profile.blind = e.draws("blind", 0).N(16) == 0
 	e.profile.longOutages = e.draws("long outages", 0).N(4) == 0
-	if !e.has(portfolio) {
-		e.drawFormerLeanings()
-	}
 }
 
 // drawLockStalls decides whether goroutines may stall while they hold a lock. A process must not
@@ -121,7 +121,7 @@ func (e *Engine) drawLockStalls() {
 	for _, k := range e.possible() {
 		if k.class == sched.ClassNetwork || k.class == sched.ClassConnection || k.class == sched.ClassClock || k.bit == askedBit {
 			harmless |= 1 << k.bit
-		} else if e.has(portfolio) && e.profile.isMain(k) {
+		} else if e.has(generation.Portfolio) && e.profile.isMain(k) {
 			needsOthers = true
 		}
 	}
@@ -132,7 +132,7 @@ func (e *Engine) drawLockStalls() {
 	needsOthers = needsOthers || e.config.Degraded || e.plansStep(ends)
 	losesDisks := e.config.LostDisks && e.profile.favorsOptIn
 	mayGiveUp := harmless != 0 && !needsOthers && !losesDisks
-	odds := pick(e.has(portfolio) && e.profile.main != nil, 2, 4)
+	odds := pick(e.has(generation.Portfolio) && e.profile.main != nil, 2, 4)
 	if !on && mayGiveUp && e.draws("lock stalls", 0).N(odds) == 0 {
 		on, e.config.Kinds = true, e.config.Kinds&(harmless|1<<stallsBit)
 	}

@@ -51,7 +51,7 @@ func TestReleasedSeedsKeepTheirPresets(t *testing.T) {
 		var got strings.Builder
 		for seed := range uint64(24) {
 			e := &Engine{sim: sched.New(seed + 1), net: new(simnet.Network), nth: 1, named: make([]Host, test.targets)}
-			e.config = Config{Kinds: test.kinds, NetworkOnly: []string{}, Mode: trial.Mode{Tidy: true}}
+			e.config = Config{Kinds: test.kinds, NetworkOnly: []string{}, Mode: trial.Mode{Generation: 11}}
 			e.selected = test.kinds.rows()
 			got.WriteByte(e.drawFormerPreset().name[0])
 		}

@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/simfs"
 )
@@ -35,7 +36,7 @@ func (e *Engine) usage() (used usage) {
 		begun := e.activityOf(h).done[0]
 		add(diskAccess, usesDisk(h) || begun&(point.Read|point.Write|point.Sync) != 0)
 		add(diskWrites, writesDisk(h) || begun&(point.Write|point.Sync) != 0)
-		if e.has(portfolio) {
+		if e.has(generation.Portfolio) {
 			add(diskAccess|diskWrites, begun&point.Create != 0)
 			add(code, begun&point.Run != 0)
 		}
@@ -92,7 +93,7 @@ func (e *Engine) adaptMix() {
 	if len(candidates) == 0 || e.profile.blind {
 		candidates, used = slices.Clone(possible), everything
 	}
-	selected := pick(e.has(portfolio), e.selectKinds, e.selectFormerly)(candidates, used)
+	selected := pick(e.has(generation.Portfolio), e.selectKinds, e.selectFormerly)(candidates, used)
 	if len(selected.kinds) > 0 && !slices.Equal(selected.kinds, e.selection.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}

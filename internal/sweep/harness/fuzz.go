@@ -2,8 +2,10 @@ package harness
 
 import (
 	"math"
+	"slices"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
@@ -54,16 +56,16 @@ func (rn *runner) fuzzInput(number uint64, bytes []byte) input {
 	}
 	running.Lock()
 	defer running.Unlock()
-	fails := func(in input) bool { return rn.rerun(in.Seed, rn.request(in)).Failed() }
-	tidy := in
-	tidy.tidy = true
-	former := tidy
-	former.former = true
-	switch {
-	case number < firstOfVersion2 && fails(former):
-		return former
-	case fails(tidy):
-		return tidy
+	generations := []generation.Generation{generation.Before(generation.Quirks)}
+	if number < firstOfVersion2 {
+		generations = slices.Insert(generations, 0, generation.Before(generation.Numbers))
+	}
+	for _, g := range generations {
+		old := in
+		old.generation = g
+		if rn.rerun(old.Seed, rn.request(old)).Failed() {
+			return old
+		}
 	}
 	return in
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -15,17 +16,16 @@ import (
 // An input determines a run: a seed, possibly with a saved plan or the bytes of a fuzzing engine.
 type input struct {
 	report.Run
-	file      *saved.Failure
-	variation int          // of the file's scenario, from 1; 0 for the saved run
-	searched  bool         // the seed is from a search for the file's failure
-	thorough  bool         // see trial.Mode.Thorough
-	again     bool         // it has run before, and has written its files
-	aimed     *trial.Input // has the plan and the scenario of that search, if it was at the file's points
-	ignore    string       // see trial.Mode.Ignore
-	bytes     []byte
-	start     time.Duration // see trial.Hooks.Vary
-	former    bool          // it is a fuzz input that needs trial.Mode.FormerNumbers
-	tidy      bool          // likewise, trial.Mode.Tidy
+	file       *saved.Failure
+	variation  int          // of the file's scenario, from 1; 0 for the saved run
+	searched   bool         // the seed is from a search for the file's failure
+	thorough   bool         // see trial.Mode.Thorough
+	again      bool         // it has run before, and has written its files
+	aimed      *trial.Input // has the plan and the scenario of that search, if it was at the file's points
+	ignore     string       // see trial.Mode.Ignore
+	bytes      []byte
+	start      time.Duration         // see trial.Hooks.Vary
+	generation generation.Generation // that a fuzz input needs
 }
 
 // inputOf returns the input for the saved run of a file.
@@ -38,9 +38,7 @@ func (se *session) request(in input) trial.Input {
 	if in.file == nil {
 		mode := se.opts.Mode
 		mode.Start = in.start
-		mode.FormerNumbers = in.former
-		mode.FormerChaos = in.former
-		mode.Tidy = in.tidy
+		mode.Generation = in.generation
 		mode.Ignore = in.ignore
 		return trial.Input{Mode: mode, Bytes: in.bytes}
 	}
@@ -49,9 +47,10 @@ func (se *session) request(in input) trial.Input {
 		req.Mode = se.opts.Mode
 		req.Profile = in.file.Profile
 	}
-	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
-	req.FormerChaos = in.file.FormerChaos && in.Seed == in.file.Seed
-	req.Tidy = in.file.Tidy && in.Seed == in.file.Seed
+	req.Generation = generation.Current
+	if in.Seed == in.file.Seed {
+		req.Generation = in.file.Generation
+	}
 	req.Thorough = in.thorough
 	req.Ignore = in.ignore
 	if in.aimed != nil {

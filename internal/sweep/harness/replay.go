@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -153,10 +154,10 @@ func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit inpu
 // doubtFormerNumbers adds a note to a run that fails only with the random numbers of earlier releases.
 func (rn *runner) doubtFormerNumbers(r *run) {
 	req := rn.request(r.input)
-	if !req.FormerNumbers || !r.out.Failed() || r.out.Runaway {
+	if req.Generation.Has(generation.Numbers) || !r.out.Failed() || r.out.Runaway {
 		return
 	}
-	req.FormerNumbers = false
+	req.Generation = generation.Generation(generation.Numbers)
 	if !rn.rerun(r.Seed, req).Failed() {
 		r.out.Notes = append(r.out.Notes, "this run needs the random numbers of the older dst that saved it, which repeated too often; if its failure is a collision of random values, remove the file")
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/cause"
@@ -39,15 +40,12 @@ import (
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
 // lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors,
-// version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
-// with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
-// the oldest version from 4 on that can hold it. Version 11 adds steps at lines, stalls and damaged
-// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 adds quirks, a selected
-// profile and avoided faults, and is for a run without [trial.Mode.Tidy]. Any line may be or end with a comment.
+// version 8 faults of datagrams, and version 9 "real" lines. Version 11 adds steps at lines, stalls
+// and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 on, the version
+// is also the [generation.Generation] of the run. A run of generation 9 is written as the oldest version
+// from 4 on that can hold it. Any line may be or end with a comment.
 const (
 	version         = 12
-	linesVersion    = 11
-	numbersVersion  = 10
 	realVersion     = 9
 	datagramVersion = 8
 	sqlVersion      = 7
@@ -228,9 +226,9 @@ func (s *Failure) parse(content string) error {
 	case !hasPlan || !strings.HasSuffix(strings.TrimRight(content, " \t"), "\n"):
 		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
 	}
-	s.FormerNumbers = s.Version <= realVersion
-	s.FormerChaos = s.Version <= numbersVersion
-	s.Tidy = s.Version <= linesVersion
+	if s.Version < version {
+		s.Generation = generation.Generation(max(s.Version, realVersion)) //nolint:gosec // it is below version
+	}
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
 	s.Plan = s.Scenario.Plan(*s.Plan)
 	return err
@@ -261,12 +259,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case !s.FormerNumbers && !s.FormerChaos && !s.Tidy:
+	case s.Generation == generation.Current:
 		return version
-	case !s.FormerNumbers && !s.FormerChaos:
-		return linesVersion
-	case !s.FormerNumbers:
-		return numbersVersion
+	case s.Generation.Has(generation.Numbers):
+		return int(s.Generation)
 	case len(s.Binaries.Only(installed.Layout...)) > 0:
 		return realVersion
 	case has(point.Kind.OnDatagram):

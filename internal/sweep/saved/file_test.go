@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/base/generation"
 )
 
 func TestCommentsOnAnyLine(t *testing.T) {
@@ -50,15 +52,17 @@ func TestCommentsOnAnyLine(t *testing.T) {
 	}
 }
 
-func TestVersionSelectsChaos(t *testing.T) {
-	for header, former := range map[string]bool{"dst saved failure 10\n": true, "dst saved failure 11\n": false} {
+func TestVersionSelectsGeneration(t *testing.T) {
+	for header, want := range map[string]generation.Generation{
+		"dst saved failure 4\n": 9, "dst saved failure 10\n": 10, "dst saved failure 11\n": 11, "dst saved failure 12\n": generation.Current,
+	} {
 		path := filepath.Join(t.TempDir(), "1")
 		if err := os.WriteFile(path, []byte(header+"# a write was lost\nall latency\nend\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		f := read(path, 1)
-		if f.Err != nil || f.FormerNumbers || f.FormerChaos != former {
-			t.Errorf("%q: got %+v, want FormerChaos to be %v", header, f, former)
+		if f.Err != nil || f.Generation != want {
+			t.Errorf("%q: got %+v, want generation %d", header, f, want)
 		}
 		if got := f.currentVersion(); got != f.Version {
 			t.Errorf("%q would be written as version %d", header, got)
