@@ -83,7 +83,7 @@ func (c *Cluster[C]) checkFailover() {
 		return
 	}
 	if reason := c.ruleOutFixedLeader(absent, groups[1:], how); reason != "" {
-		c.w.Fatalf("failover violated: a majority makes no progress\n(with %s %s: %v)\n(%s)", names(absent), how.state, stall, reason)
+		c.w.Fatalf("failover violated: a majority makes no progress\nwith %s %s: %v\n%s", names(absent), how.state, stall, reason)
 	}
 	c.notice(notice.NoFailover, detail)
 }

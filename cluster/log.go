@@ -174,7 +174,7 @@ func (l *logLoad[C]) compare(m *Node, awaited []string) error {
 		return err
 	}
 	if err := l.model.CompareReplica(m.Name(), entries); err != nil {
-		err = fmt.Errorf("%w\n(%s)", err, l.describeOthers(m))
+		err = fmt.Errorf("%w\n%s", err, l.describeOthers(m))
 		l.report(err)
 		return err
 	}

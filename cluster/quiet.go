@@ -176,9 +176,9 @@ func (c *Cluster[C]) awaitQuiet(limit traffic) {
 		case !hasLoad && recent.grows(now.packets):
 			now.growing = true
 			c.noteTraffic(now, limit)
-			c.w.Fatalf("growing traffic: %s\n(successive counts: %v; %s)", counts, recent, advice)
+			c.w.Fatalf("growing traffic: %s\nsuccessive counts: %v; %s", counts, recent, advice)
 		}
-		return fmt.Errorf("%s\n(%s)", counts, advice)
+		return fmt.Errorf("%s\n%s", counts, advice)
 	})
 	c.noteTraffic(traffic{}, limit)
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
-	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -21,15 +21,27 @@ func (m *Merged) AddTo(o *report.Overview) *report.Overview {
 		}
 		o.Tests = append(o.Tests, outcome)
 	}
+	for _, message := range m.notices() {
+		o.Notices = append(o.Notices, report.Remark{Message: message})
+	}
+	return o
+}
+
+// notices returns the warnings, and the notices of the shards apart from those about their own seeds.
+func (m *Merged) notices() []string {
+	var list []string
 	for _, k := range m.kinds() {
 		for _, f := range k.Findings {
 			if k.Level == sarif.Warning {
-				message := fmt.Sprintf("%s%s\n%s", k.Prefix, f.Cause, f.Tests[0].Summary())
-				o.Notices = append(o.Notices, report.Remark{Message: message})
+				list = append(list, k.Prefix+f.Cause+"\n"+f.Tests[0].Summary())
 			}
 		}
 	}
-	return o
+	for _, s := range m.shards {
+		own := fmt.Sprintf("shard %d of %d ", s.part.N, s.part.Of)
+		list = extend(list, slices.DeleteFunc(s.Notices, func(n string) bool { return strings.HasPrefix(n, own) }))
+	}
+	return list
 }
 
 // hasTriedAll reports whether no hunt has left out some of its fault points.
@@ -63,13 +75,14 @@ func (m *Merged) missingShards() []report.Remark {
 		if !s.part.Divided() {
 			continue
 		}
-		missing := dialect.Count(s.part.Of)
-		for _, other := range m.shards {
-			if other.isPartOf(s) {
-				missing = missing.Without(dialect.Seeds{{Lo: other.part.N, Hi: other.part.N}})
+		var missing []uint64
+		for n := uint64(1); n <= s.part.Of && len(missing) <= listed; n++ {
+			if !slices.ContainsFunc(m.shards, func(other *shard) bool { return other.part.N == n && other.isPartOf(s) }) {
+				missing = append(missing, n)
 			}
 		}
-		message := fmt.Sprintf("no results of shard %v of %d; run each with -part=N/%[2]d, and add its file", missing, s.part.Of)
+		const format = "no results of shard %s of %d; run each with -part=N/%[2]d, and add its file"
+		message := fmt.Sprintf(format, report.ListSeeds(missing, listed), s.part.Of)
 		if len(missing) > 0 && !seen[message] {
 			seen[message] = true
 			list = append(list, report.Remark{TestID: report.TestID{Hunt: s.mode()}, Message: message})

@@ -40,6 +40,9 @@ func statement(message string) []string {
 		line = strings.TrimRight(line, " \t\r\n")
 		counts := isProse(line) || counted.MatchString(line) && !afterListing
 		afterListing = !counts && line != ""
+		if isViolation(lines[len(lines)-1]) { // its evidence follows, up to the next one
+			counts = counts && isViolation(line)
+		}
 		if !counts {
 			continue
 		}
@@ -53,6 +56,9 @@ func statement(message string) []string {
 	}
 	return lines
 }
+
+// isViolation reports whether a line names a guarantee, as those of oracles do.
+func isViolation(line string) bool { return strings.Contains(line, " violated: ") }
 
 func isProse(line string) bool {
 	if sentence.MatchString(line) {

@@ -51,6 +51,7 @@ func TestCauseOfMessages(t *testing.T) {
 		{"states differ:\n  T{\n- \tOwner: \"ann\",\n+ \tActive: true,\n  }", "states differ:\n  []int{\n- \t1,\n  }", true},
 		{"it hangs\ngoroutine 7 [running]:\nmain.get()", "it hangs\ngoroutine 9 [select]:\nstore.put(x)\nruntime.main()", true},
 		{"a replica is wrong\n(b is right so far)", "a replica is wrong\n(c cannot be read)", true},
+		{"durability violated: k1 is lost\nb is right so far", "durability violated: k2 is lost\nno other replica can be read", true},
 		{"order 1 is lost\norder 2 is lost", "order 3 is lost", true},
 		{assertion("Not equal: \nexpected: 1\nactual  : 2"), assertion("Not equal: \nexpected: \"a b\"\nactual  : \"\"\n\nDiff:\n--- Expected\n-a b"), true},
 
@@ -64,6 +65,7 @@ func TestCauseOfMessages(t *testing.T) {
 		{"gave up; last error: no such host", "gave up; last error: bad checksum", false},
 		{"the gauge is off", "the gauge is off\na payment is gone", false},
 		{"the gauge is off", "the gauge is off\n3 payments are gone", false},
+		{"durability violated: k1 is lost", "durability violated: k1 is lost\norder violated: it came twice", false},
 		{"audit failed:\nthe gauge is off", "audit failed:\na payment has been lost", false},
 		{"audit failed\n  the gauge is off", "audit failed\n  a payment has been lost", false},
 		{"1 error occurred:\n\t* gauge 1 is off\n", "1 error occurred:\n\t* order-7 was charged twice\n", false},

@@ -1,0 +1,79 @@
+package hunt
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/dstkit/dst/internal/report"
+	results "github.com/dstkit/dst/internal/report/merge"
+)
+
+func released(t *testing.T, name string) *Report {
+	t.Helper()
+	r := new(Report)
+	if err := json.Unmarshal([]byte(contents(t, "testdata/json/"+name)), r); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func merged(t *testing.T, shards ...*Report) *report.Overview {
+	t.Helper()
+	var files []*results.File
+	for _, r := range shards {
+		data, err := json.Marshal(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, &results.File{Hunt: data})
+	}
+	m, err := Merge(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m.AddTo(new(report.Overview))
+}
+
+func TestReleasedHuntsAreMerged(t *testing.T) {
+	for name, want := range map[string]int{"v1-tests.json": 3, "v1-faults.json": 3, "v1-requests.json": 2} {
+		read, err := results.Read([]string{"testdata/json/" + name})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m, err := Merge(read.Files)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o := m.AddTo(read.Overview()); len(o.Causes()) != want {
+			t.Errorf("%s: want %d causes, got\n%s", name, want, o.Text())
+		}
+	}
+}
+
+func TestFailureOfAllSeedsOfOneShardIsFlaky(t *testing.T) {
+	for passed, causes := range map[uint64]int{0: 3, 1: 4} {
+		second := released(t, "v1-tests.json")
+		second.Seeds = "51-100"
+		second.Shard = "2/2"
+		second.Tests[2].Passed = passed
+		o := merged(t, released(t, "v1-tests.json"), second)
+		if alwaysFails := len(o.Incomplete) > 0; len(o.Causes()) != causes || alwaysFails != (passed == 0) {
+			t.Errorf("with %d passing seeds: got\n%s", passed, o.Text())
+		}
+	}
+}
+
+func TestFindingOfFaultsIsGoneOnlyAfterAllPoints(t *testing.T) {
+	for tried, want := range map[int]report.Trend{4: report.Gone, 3: report.Unseen} {
+		tonight := released(t, "v1-faults.json")
+		tonight.Faults = tonight.Faults[1:]
+		tonight.Faults[0].Tests[0].Test = "TestAnother"
+		tonight.Totals.Faults.Tried = tried
+		o := merged(t, tonight)
+		results.Compare(o, merged(t, released(t, "v1-faults.json")))
+		if slices.ContainsFunc(o.Causes(), (*report.Row).IsNew) || len(o.Absent) != 1 || o.Absent[0].Trend != want {
+			t.Errorf("with %d of 4 points: want nothing new, and one finding that is %s; got\n%s", tried, want, o.Text())
+		}
+	}
+}
