@@ -255,7 +255,8 @@ type Plan struct {
 	Focus      Focus       // not part of the text
 
 	kept map[Decision]Decision // Keep, by identity
-	planHooks
+
+	planHooks //nolint:unused // package hook reaches it
 }
 
 // loadSubject names the line of a plan's text that holds the end of its load. That line has the form of

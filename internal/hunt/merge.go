@@ -26,7 +26,6 @@ type Merged struct {
 // A shard is the output of one dst hunt -json.
 type shard struct {
 	Report
-	path  string
 	seeds dialect.Seeds
 	part  dialect.Shard
 }
@@ -35,15 +34,14 @@ type shard struct {
 func Merge(files []*results.File) (*Merged, error) {
 	m := &Merged{findings: map[string][]*ci.Finding{}, rows: map[*ci.Occurrence]*report.Row{}}
 	for _, f := range files {
-		if f.Hunt == nil {
-			continue
+		for _, output := range f.Hunts {
+			s, err := decodeShard(output)
+			if err != nil {
+				return nil, fmt.Errorf("%s: expected the whole output of dst hunt -json: %w", f.Path, err)
+			}
+			m.shards = append(m.shards, s)
+			m.addTests(s)
 		}
-		s, err := decodeShard(f)
-		if err != nil {
-			return nil, fmt.Errorf("%s: expected the whole output of dst hunt -json: %w", f.Path, err)
-		}
-		m.shards = append(m.shards, s)
-		m.addTests(s)
 	}
 	for _, s := range m.shards {
 		for _, k := range s.kinds() {
@@ -60,9 +58,9 @@ func Merge(files []*results.File) (*Merged, error) {
 	return m, nil
 }
 
-func decodeShard(f *results.File) (*shard, error) {
-	s := &shard{path: f.Path}
-	if _, err := limit.Report.Unmarshal(f.Hunt, &s.Report); err != nil {
+func decodeShard(output []byte) (*shard, error) {
+	s := new(shard)
+	if _, err := limit.Report.Unmarshal(output, &s.Report); err != nil {
 		return nil, err
 	}
 	if s.Version > reportVersion {
@@ -198,9 +196,10 @@ func (m *Merged) addRows(k ci.Kind) {
 		rows := map[report.TestID]*report.Row{}
 		for _, o := range f.Tests {
 			id := report.TestID{Package: o.Package, Test: o.Test, Hunt: report.HuntSeeds}
-			if k.ID == faultRule {
+			switch k.ID {
+			case faultRule:
 				id = report.TestID{Hunt: report.HuntFaults}
-			} else if k.ID == requestRule {
+			case requestRule:
 				id = report.TestID{Hunt: report.HuntRequests}
 			}
 			outcome := m.outcome(id)

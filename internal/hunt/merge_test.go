@@ -26,7 +26,7 @@ func merged(t *testing.T, shards ...*Report) *report.Overview {
 		if err != nil {
 			t.Fatal(err)
 		}
-		files = append(files, &results.File{Hunt: data})
+		files = append(files, &results.File{Hunts: [][]byte{data}})
 	}
 	m, err := Merge(files)
 	if err != nil {

@@ -46,9 +46,6 @@ func (r *Reader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Reset begins the count again.
-func (r *Reader) Reset() { r.read = 0 }
-
 // Open is like [os.Open], but refuses a file that is known to be larger than s.
 func (s Size) Open(path string) (*os.File, error) {
 	if info, err := os.Stat(path); err == nil && info.Size() > int64(s) {

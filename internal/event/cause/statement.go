@@ -25,7 +25,7 @@ var (
 // remarks that differ in every run: stacks, diffs, dumps, histories, and lines in parentheses. A line
 // that ends with a colon is joined with the next one. The result has at least one line.
 func statement(message string) []string {
-	const mostLines = 8
+	const mostLines, mostBytes = 8, 16 << 10
 	if !strings.Contains(message, "\n") {
 		return []string{message}
 	}
@@ -36,7 +36,7 @@ func statement(message string) []string {
 	first, rest, _ := strings.Cut(message, "\n")
 	lines := []string{first}
 	afterListing := false
-	for line := range strings.Lines(event.WithoutStack(rest)) {
+	for line := range strings.Lines(event.WithoutStack(rest[:min(len(rest), mostBytes)])) {
 		line = strings.TrimRight(line, " \t\r\n")
 		counts := isProse(line) || counted.MatchString(line) && !afterListing
 		afterListing = !counts && line != ""

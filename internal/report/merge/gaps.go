@@ -112,7 +112,7 @@ func (all *Results) addPackageGaps(o *report.Overview, shards map[string][]*atte
 		o.Incomplete = append(o.Incomplete, report.Remark{Message: "no simulation test has run"})
 	}
 	for _, f := range all.Files {
-		if f.Entries > 0 || f.Hunt != nil {
+		if f.Entries > 0 || len(f.Hunts) > 0 {
 			continue
 		}
 		r := report.Remark{Message: f.Path + ": expected the JSON lines of -dst.json, found none"}

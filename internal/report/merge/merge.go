@@ -42,7 +42,7 @@ type File struct {
 	Damaged []uint64       // the numbers of the lines that were left out
 	Running []string       // the tests whose sweeps have begun, but not ended
 	Points  []report.Entry // those that have points
-	Hunt    []byte         // the whole file, if it is the output of dst hunt -json
+	Hunts   [][]byte       // the outputs of dst hunt -json
 }
 
 type vote struct {

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"regexp"
 	"slices"
@@ -36,6 +35,7 @@ type reader struct {
 	current map[source]*attempt
 	killed  map[source]report.Remark // by package and shard, unless that has run again
 	detail  limit.Size               // see [limit.ResultsDetail]
+	object  []byte                   // see addToHunt
 
 	// These fields are about the latest entry. See addRoutine.
 	last *attempt
@@ -50,15 +50,7 @@ func (all *Results) readFile(path string) error {
 	defer func() { _ = f.Close() }() // it is only read
 	r := &reader{Results: all, File: &File{Path: path}, current: map[source]*attempt{}, killed: map[source]report.Remark{}}
 	all.Files = append(all.Files, r.File)
-	content := bufio.NewReader(text.Decoded(limit.Results.Reader(f)))
-	if isHunt(content) {
-		r.Hunt, err = io.ReadAll(limit.Report.Reader(content))
-		if err != nil {
-			return fmt.Errorf("cannot read %s: %w", path, err)
-		}
-		return nil
-	}
-	lines := bufio.NewScanner(content)
+	lines := bufio.NewScanner(text.Decoded(limit.Results.Reader(f)))
 	lines.Buffer(make([]byte, 64<<10), int(limit.ResultsLine))
 	lines.Split(scanLine)
 	for number := uint64(1); lines.Scan(); number++ {
@@ -78,12 +70,28 @@ func (all *Results) readFile(path string) error {
 	return nil
 }
 
-// huntStart matches the start of the output of dst hunt -json, in any release.
-var huntStart = regexp.MustCompile(`^\s*\{\s*("version":\s*\d+,\s*)?"(status|flaky)":`)
+// huntStart matches the start of the output of dst hunt -json, also with sorted keys.
+var huntStart = regexp.MustCompile(`^\{\s*("version":\s*\d+,\s*)?"(status|flaky|clockSensitive)":`)
 
-func isHunt(content *bufio.Reader) bool {
-	start, _ := content.Peek(256) // the next read reports an error
-	return huntStart.Match(start)
+// addToHunt collects the lines of each JSON object that starts at the margin, since it may be a hunt.
+func (r *reader) addToHunt(line []byte) {
+	if bytes.HasPrefix(line, []byte("{")) {
+		r.endHunt()
+	} else if r.object == nil {
+		return
+	}
+	r.object = append(r.object, line...)
+	isWhole := len(r.object) == len(line) && bytes.HasSuffix(line, []byte("}"))
+	if isWhole || bytes.HasPrefix(line, []byte("}")) {
+		r.endHunt()
+	}
+}
+
+func (r *reader) endHunt() {
+	if huntStart.Match(r.object) {
+		r.Hunts = append(r.Hunts, r.object)
+	}
+	r.object = nil
 }
 
 // isTooLarge reports whether the file needs more memory than any real one.
@@ -114,6 +122,7 @@ func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
 // conclude adds the remarks about the file.
 func (r *reader) conclude() {
 	const listed = 5
+	r.endHunt()
 	if len(r.Damaged) > 0 {
 		message := fmt.Sprintf("%s: left out the truncated or damaged line %s", r.Path, report.ListSeeds(r.Damaged, listed))
 		r.remarks.Notices = append(r.remarks.Notices, report.Remark{Message: message})
@@ -135,6 +144,7 @@ func (r *reader) addLine(line []byte, number uint64) error {
 	const shortest = 32 // bytes that a line counts as, so that endless empty ones are soon refused
 	size := limit.Size(max(len(line), shortest))
 	r.detail += size
+	r.addToHunt(line)
 	line = bytes.TrimSpace(line)
 	var e report.Entry
 	start := bytes.Index(line, []byte(entryStart))
@@ -142,7 +152,7 @@ func (r *reader) addLine(line []byte, number uint64) error {
 		start = bytes.LastIndex(line, []byte(entryStart))
 	}
 	mayBeEntry := start >= 0 || bytes.HasPrefix(line, []byte("{")) // another tool may have formatted it
-	if !mayBeEntry {
+	if !mayBeEntry || huntStart.Match(line) {
 		return nil
 	}
 	memory, err := limit.ResultsLine.Unmarshal(line[max(start, 0):], &e)

@@ -282,8 +282,12 @@ func (s *Sorter) merge(selected func(*group) bool) (first *group) {
 // groupOf returns the group of failed seeds that has a cause, or a group without seeds.
 func (s *Sorter) groupOf(c cause.Symptom) *group {
 	k := s.checkOf(c)
-	phrasing := s.phrasing(k, c)
-	if i := slices.IndexFunc(s.groups, func(g *group) bool { return g.check == k && g.covers(c, phrasing) }); i >= 0 {
+	i := slices.IndexFunc(s.groups, func(g *group) bool { return g.check == k && slices.Contains(g.symptoms, c) })
+	if i < 0 {
+		phrasing := s.phrasing(k, c)
+		i = slices.IndexFunc(s.groups, func(g *group) bool { return g.check == k && g.covers(c, phrasing) })
+	}
+	if i >= 0 {
 		return s.groups[i]
 	}
 	return &group{symptoms: []cause.Symptom{c}}
