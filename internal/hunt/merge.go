@@ -17,10 +17,11 @@ import (
 
 // Merged holds the results of several hunts, usually the shards of one.
 type Merged struct {
-	shards   []*shard
-	outcomes []*report.Outcome
-	findings map[string][]*ci.Finding // by the ID of their kind
-	rows     map[*ci.Occurrence]*report.Row
+	shards    []*shard
+	outcomes  []*report.Outcome
+	findings  map[string][]*ci.Finding // by the ID of their kind
+	rows      map[*ci.Occurrence]*report.Row
+	outcomeOf map[*ci.Occurrence]*report.Outcome
 }
 
 // A shard is the output of one dst hunt -json.
@@ -32,7 +33,7 @@ type shard struct {
 
 // Merge merges the hunts among some files.
 func Merge(files []*results.File) (*Merged, error) {
-	m := &Merged{findings: map[string][]*ci.Finding{}, rows: map[*ci.Occurrence]*report.Row{}}
+	m := &Merged{findings: map[string][]*ci.Finding{}, rows: map[*ci.Occurrence]*report.Row{}, outcomeOf: map[*ci.Occurrence]*report.Outcome{}}
 	for _, f := range files {
 		for _, output := range f.Hunts {
 			s, err := decodeShard(output)
@@ -46,7 +47,7 @@ func Merge(files []*results.File) (*Merged, error) {
 	for _, s := range m.shards {
 		for _, k := range s.kinds() {
 			for _, f := range k.Findings {
-				m.addFinding(k.ID, f)
+				m.addFinding(s, k.ID, f)
 			}
 		}
 	}
@@ -101,6 +102,14 @@ func (s *shard) mode() report.Hunt {
 	return report.HuntSeeds
 }
 
+// idOf returns the ID under which a test's findings are listed.
+func (s *shard) idOf(pkg, test string) report.TestID {
+	if s.mode() != report.HuntSeeds {
+		return report.TestID{Hunt: s.mode()}
+	}
+	return report.TestID{Package: pkg, Test: test, Settings: s.Subtests, Hunt: report.HuntSeeds}
+}
+
 // outcome returns the outcome of a test, which it adds if needed.
 func (m *Merged) outcome(id report.TestID) *report.Outcome {
 	i := slices.IndexFunc(m.outcomes, func(o *report.Outcome) bool { return o.TestID == id })
@@ -118,7 +127,7 @@ func (m *Merged) addTests(s *shard) {
 		return
 	}
 	for _, t := range s.Tests {
-		o := m.outcome(report.TestID{Package: t.Package, Test: t.Test, Hunt: report.HuntSeeds})
+		o := m.outcome(s.idOf(t.Package, t.Test))
 		o.Shards = max(o.Shards, s.part.Of)
 		seeds := s.seeds.Slice(0, t.Ran)
 		if seeds.Without(o.Seeds).Len() < seeds.Len() {
@@ -143,8 +152,9 @@ func (m *Merged) hasPassed(pkg, test string) bool {
 
 // addFinding adds the occurrences of a shard's finding. A test that fails under all seeds of that
 // shard, and passes in another, is flaky.
-func (m *Merged) addFinding(kind string, f *ci.Finding) {
+func (m *Merged) addFinding(s *shard, kind string, f *ci.Finding) {
 	for _, o := range f.Tests {
+		m.outcomeOf[o] = m.outcome(s.idOf(o.Package, o.Test))
 		kind := kind
 		if kind == simulatedRule && m.hasPassed(o.Package, o.Test) {
 			kind = flakyRule
@@ -190,28 +200,19 @@ func (m *Merged) kinds() []ci.Kind {
 	return kinds
 }
 
-// addRows adds a row for each finding of a kind, and under seeds, for each of its tests.
+// addRows adds a row for each finding of a kind, and under seeds, for each of its tests and subtests.
 func (m *Merged) addRows(k ci.Kind) {
 	for _, f := range k.Findings {
-		rows := map[report.TestID]*report.Row{}
+		var row *report.Row
 		for _, o := range f.Tests {
-			id := report.TestID{Package: o.Package, Test: o.Test, Hunt: report.HuntSeeds}
-			switch k.ID {
-			case faultRule:
-				id = report.TestID{Hunt: report.HuntFaults}
-			case requestRule:
-				id = report.TestID{Hunt: report.HuntRequests}
-			}
-			outcome := m.outcome(id)
-			if id.Test != "" {
+			outcome := m.outcomeOf[o]
+			if row == nil || outcome.Test != "" {
 				o.Ran = max(o.Ran, outcome.Count.Ran) // also in the shards without the finding
+				row = newRow(outcome.TestID, k, f, o)
+				outcome.Rows = append(outcome.Rows, row)
 			}
-			if rows[id] == nil {
-				rows[id] = newRow(id, k, f, o)
-				outcome.Rows = append(outcome.Rows, rows[id])
-			}
-			rows[id].Known = rows[id].Known && o.Known
-			m.rows[o] = rows[id]
+			row.Known = row.Known && o.Known
+			m.rows[o] = row
 		}
 	}
 }
@@ -224,6 +225,8 @@ func newRow(id report.TestID, k ci.Kind, f *ci.Finding, o *ci.Occurrence) *repor
 	row := &report.Row{TestID: id, Checks: []cause.Symptom{symptom}, Needs: k.ID, Reports: []*report.Report{&o.Report}, Detail: o.Summary()}
 	row.Group = report.Group{Message: k.Prefix + f.Cause, Known: true, Mildest: o.Seed}
 	if id.Test != "" {
+		row.Checks[0].Place.Function = o.Subtest
+		row.Message = k.Prefix + o.Failures[0].Message
 		row.Seeds = uint64(max(o.Failed, 1)) //nolint:gosec // it is positive
 		row.Ran = max(o.Ran, row.Seeds)
 	}

@@ -3,6 +3,7 @@ package hunt
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/report"
@@ -74,6 +75,32 @@ func TestFindingOfFaultsIsGoneOnlyAfterAllPoints(t *testing.T) {
 		results.Compare(o, merged(t, released(t, "v1-faults.json")))
 		if slices.ContainsFunc(o.Causes(), (*report.Row).IsNew) || len(o.Absent) != 1 || o.Absent[0].Trend != want {
 			t.Errorf("with %d of 4 points: want nothing new, and one finding that is %s; got\n%s", tried, want, o.Text())
+		}
+	}
+}
+
+func TestNightsOfSubtests(t *testing.T) {
+	hunt := func(subtest, message, flags string) *Report {
+		r := released(t, "v1-tests.json")
+		r.Shard = ""
+		r.Incomplete = nil
+		r.Subtests = flags
+		r.Flaky[0].Tests[0].Subtest = subtest
+		r.Flaky[0].Tests[0].Failures[0].Message = message
+		return r
+	}
+	for name, c := range map[string]struct {
+		tonight *Report
+		want    string
+	}{
+		"another subtest": {hunt("B", "timeout", ""), "(new) timeout"},
+		"another message": {hunt("A", "corrupt", ""), "since it had another message"},
+		"a filter":        {hunt("B", "timeout", " -run=/B"), "\nunseen: "},
+	} {
+		o := merged(t, c.tonight)
+		results.Compare(o, merged(t, hunt("A", "timeout", "")))
+		if !strings.Contains(o.Text(), c.want) {
+			t.Errorf("%s: want %q, got\n%s", name, c.want, o.Text())
 		}
 	}
 }

@@ -16,9 +16,10 @@ type Report struct {
 	Status     Status        `json:"status"`
 	Incomplete []ci.Omission `json:"incomplete"`
 
-	Seeds string       `json:"seeds"`           // that each test was to run, as -seeds accepts them
-	Shard string       `json:"shard,omitempty"` // as -part accepts it
-	Tests []TestResult `json:"tests"`           // the selected top-level tests of the packages that were built
+	Seeds    string       `json:"seeds"`              // that each test was to run, as -seeds accepts them
+	Shard    string       `json:"shard,omitempty"`    // as -part accepts it
+	Subtests string       `json:"subtests,omitempty"` // the flags that select only some, each after a space
+	Tests    []TestResult `json:"tests"`              // the selected top-level tests of the packages that were built
 
 	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
 	Races     []*ci.Finding `json:"races"`     // reports of the race detector

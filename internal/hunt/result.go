@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -12,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // A Result is the judgement of a record.
@@ -30,6 +32,11 @@ type Result struct {
 func judge(rec record, known *baseline) *Result {
 	r := &Result{record: rec, origins: map[*ci.Occurrence]*tally{}}
 	r.Version, r.Seeds, r.Tests = reportVersion, rec.settings.Seeds.String(), []TestResult{}
+	for _, name := range []string{"run", "skip"} {
+		if pattern := rec.settings.Flags.Value(name); strings.Contains(pattern, "/") {
+			r.Subtests += " " + rerun.Word("-"+name+"="+pattern)
+		}
+	}
 	if p := rec.settings.Shard; p.Divided() {
 		r.Shard = fmt.Sprintf("%d/%d", p.N, p.Of)
 	}

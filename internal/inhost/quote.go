@@ -1,6 +1,7 @@
 package inhost
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,9 @@ const (
 	minLinePart = 60  // that is kept of a long line
 )
 
+// stackHeading may start the stack with which loggers and assertion libraries end a message.
+var stackHeading = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$`)
+
 // timestamp matches the start of a line of package log or of slog's text handler.
 var timestamp = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? |time=\S+ )`)
 
@@ -23,7 +27,7 @@ var timestamp = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? |ti
 func quote(message string) string {
 	a, ok := event.ParseAssertion(message)
 	if !ok {
-		return joinLines(event.WithoutStack(message))
+		return joinLines(withoutStack(message))
 	}
 	failed := a.Error
 	// Short values say more than their diff, and long ones less.
@@ -36,6 +40,17 @@ func quote(message string) string {
 		return joinLines(failed) + "; Messages: " + text.Shorten(remark, maxRemark)
 	}
 	return joinLines(failed)
+}
+
+// withoutStack returns a message without the stack at its end.
+func withoutStack(message string) string {
+	if at := stackHeading.FindStringIndex(message); at != nil {
+		message = message[:at[0]]
+	}
+	if calls := event.ParseDump(message); len(calls) > 0 && filepath.IsAbs(calls[0].File) {
+		message = message[:calls[0].Offset]
+	}
+	return message
 }
 
 // joinLines joins the lines of a message. If they are too long, it drops the unchanged lines of a

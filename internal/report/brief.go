@@ -90,19 +90,36 @@ func isValue(word string) bool {
 // It returns "" if it finds none.
 func KnownPattern(messages, others []string) string {
 	const fewestWords = 3 // a shorter phrase may occur in failures that are yet to be found
+	return cover(messages, func(message string) string {
+		phrase := distinctPhrase(message, others)
+		if phrase != "" && len(strings.Fields(phrase)) < fewestWords {
+			return template(message)
+		}
+		return regexp.QuoteMeta(phrase)
+	})
+}
+
+// WholePattern is like KnownPattern, but keeps all words. It suits the summaries of several lines, any one
+// of which may be the same for many bugs.
+func WholePattern(messages, others []string) string {
+	pattern := cover(messages, template)
+	if re, err := regexp.Compile(pattern); err != nil || slices.ContainsFunc(others, re.MatchString) {
+		return ""
+	}
+	return pattern
+}
+
+// cover joins the patterns of as many messages as it takes to match all. It returns "" if one has none.
+func cover(messages []string, patternOf func(message string) string) string {
 	var patterns []string
 	var covered *regexp.Regexp // matches what any of the patterns does
 	for _, message := range messages {
 		if covered != nil && covered.MatchString(message) {
 			continue
 		}
-		phrase := distinctPhrase(message, others)
-		if phrase == "" {
+		pattern := patternOf(message)
+		if pattern == "" {
 			return ""
-		}
-		pattern := regexp.QuoteMeta(phrase)
-		if len(strings.Fields(phrase)) < fewestWords {
-			pattern = template(message)
 		}
 		patterns = append(patterns, pattern)
 		var err error

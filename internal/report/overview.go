@@ -96,6 +96,8 @@ type Row struct {
 	Checks []cause.Symptom `json:"checks"` // of its messages, by which a later report recognizes it
 	Ran    uint64          `json:"ran"`    // the seeds of the latest sweep in which it occurred
 
+	Consequences []string `json:"consequences,omitempty"` // see [Sample]
+
 	// These fields are for a cause of an earlier report.
 	Earlier float64 `json:"earlierRate,omitempty"` // the fraction of seeds that failed there, if it is ongoing
 	Passed  uint64  `json:"passedSince,omitempty"` // seeds, if it has not recurred
@@ -123,12 +125,30 @@ func (r *Row) Causes() []cause.Cause {
 	return list
 }
 
-// NeededFaults returns the faults that the cause requires, or without a diagnosis, may require.
+// NeededFaults returns the faults that the cause requires. Unless it requires none, it adds those that all
+// its seeds have had, since a diagnosis shows only one way to the bug.
 func (r *Row) NeededFaults() point.Family {
-	if r.Cause == nil {
+	switch {
+	case r.Cause == nil:
 		return r.Common
+	case len(r.Cause.Faults) == 0:
+		return 0
 	}
-	return r.Cause.Faults.Families()
+	return r.Cause.Faults.Families() | r.Common
+}
+
+// CountEvidence returns how many seeds of a sweep, at most, have passed with the faults that the cause needs.
+func (r *Row) CountEvidence(s *Sweep) uint64 {
+	n := s.CountPassed(r.NeededFaults())
+	if r.Cause == nil {
+		return n
+	}
+	for _, need := range r.Cause.Faults {
+		if need.Family == point.CustomFaults && need.Point != "" {
+			n = min(n, s.Passing.Faults[need.Point])
+		}
+	}
+	return n
 }
 
 // A Trend relates a cause to an earlier report.

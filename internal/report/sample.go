@@ -70,6 +70,9 @@ func (x Sample) IsDiagnosable() bool {
 	if x.Symptom.Kind == event.Runaway && x.Faults == 0 {
 		return false
 	}
+	if x.Later() && strings.Contains("\n"+x.Ignore, "\n"+cause.Gist(x.Message)+"\n") { // its reruns would ignore it too
+		return false
+	}
 	return x.Verdict == Failed && x.Symptom.Kind.Repeats()
 }
 

@@ -20,6 +20,9 @@ func (p *Process) exit() Exit {
 	return Exit{p.replica, p.End.Code, cause.Symptom{Wording: cause.Gist(p.output.Line)}}
 }
 
+// LastWords returns the gist of the last output.
+func (e Exit) LastWords() string { return e.words.Wording }
+
 // Like reports whether two exits differ at most in names and numbers.
 func (e Exit) Like(other Exit) bool {
 	return e.replica == other.replica && e.status == other.status && e.words.Like(other.words)

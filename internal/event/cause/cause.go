@@ -127,10 +127,9 @@ func (c Cause) follows(first Cause) bool {
 
 // isElsewhere reports whether two causes damage files at different lines, and differ in more than that.
 func (c Cause) isElsewhere(d Cause) bool {
-	const damaging = point.DiskErrors | point.LostData // such a fault does not merely prepare a crash
 	own, other := c.Requires, d.Requires
 	otherLine := own.Line != "" && other.Line != "" && own.Line != other.Line
-	otherDamage := own.Faults.Families()&damaging != other.Faults.Families()&damaging
+	otherDamage := own.Faults.Families()&fileFaults != other.Faults.Families()&fileFaults // which do not merely prepare a crash
 	return otherLine && (otherDamage || c.Words() != d.Words())
 }
 
@@ -139,8 +138,9 @@ func compareNights(now, old Cause) Match {
 		return Different
 	}
 	seen := old.Seen.at(old.Symptom)
+	otherFile := now.Requires != nil && old.Requires != nil && now.Requires.differsAt(old.Requires, fileFaults)
 	switch {
-	case seen.explains(now.Wording):
+	case seen.explains(now.Wording) && !otherFile:
 		return Same
 	case now.StartsLike(old.Symptom):
 		return Unknown

@@ -32,6 +32,31 @@ func TestCompareInSweep(t *testing.T) {
 	}
 }
 
+func TestCompareSubjectsOfFaults(t *testing.T) {
+	requiring := func(text string) Cause {
+		faults, err := point.ParseNeeds(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return Cause{Requires: &Requirements{Faults: faults}}
+	}
+	for _, c := range []struct {
+		a, b         string
+		sweep, night Match
+	}{
+		{"custom quota", "custom quota; pause", Same, Same},
+		{"custom quota", "custom revoked key", Different, Different},
+		{"disk-error at /a.idx", "disk-error at /a.idx", Same, Same},
+		{"disk-error at /a.idx", "disk-error at /b.wal", Same, Unknown},
+		{"pause at a.go:get+*", "pause at a.go:put+*", Same, Same},
+	} {
+		a, b := requiring(c.a), requiring(c.b)
+		if Compare(a, b, Sweep) != c.sweep || Compare(a, b, Night) != c.night {
+			t.Errorf("%+v: got %d and %d", c, Compare(a, b, Sweep), Compare(a, b, Night))
+		}
+	}
+}
+
 func TestCompareNights(t *testing.T) {
 	absent := []string{"ann is absent", "bob is absent", "eve is absent"}
 	logs := []string{"it fails\nthe leader changed", "it fails\ncompaction is done", "it fails\nno peer responds at all"}
@@ -51,6 +76,8 @@ func TestCompareNights(t *testing.T) {
 		"one more value":                {[]string{"_ is absent"}, 100, "_ is absent _", Same},
 		"another message":               {absent, 4, "the index went back", Different},
 		"a further error":               {absent[:1], 10, "ann is absent\nthe index went back", Unknown},
+		"a further error in one word":   {absent[:1], 10, "ann is absent\njoe is absent", Unknown},
+		"a plural":                      {[]string{"_ error occurred"}, 10, "_ errors occurred", Same},
 		"one error less":                {[]string{"ann is absent\nthe index went back"}, 10, "ann is absent", Same},
 		"further lines that vary":       {logs, 3, "it fails\nshutting down", Same},
 		"three further lines that stay": {[]string{"it fails\nthe leader changed\ncompaction is done\nno peer responds at all"}, 1, "it fails\nshutting down", Unknown},

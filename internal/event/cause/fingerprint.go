@@ -13,7 +13,7 @@ func (c Cause) Fingerprint() string {
 	words := strings.Fields(c.Words())
 	for _, other := range c.Seen.Symptoms {
 		if other.Key == c.Key && !other.IsGeneral() {
-			shared := strings.Fields(other.Wording)
+			shared := strings.Fields(other.Words())
 			words = slices.DeleteFunc(words, func(word string) bool { return !slices.Contains(shared, word) })
 		}
 	}
@@ -21,6 +21,7 @@ func (c Cause) Fingerprint() string {
 	parts := []string{string(k.Kind), k.Place.File, k.Place.Function, k.Name, strings.Join(words, " ")}
 	if r := c.Requires; r != nil && len(r.Faults) > 0 && !r.Unproven {
 		parts = append(parts, fmt.Sprintf("faults %#x", r.Faults.Families().Broad()))
+		parts = append(parts, r.subjects().String())
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 }

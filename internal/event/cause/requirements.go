@@ -62,7 +62,7 @@ func (r *Requirements) compare(s *Requirements, kind event.FailureKind) Match {
 	nested := (s.FitsFaults(own, kind) || r.FitsFaults(other, kind)) && (own == 0) == (other == 0)
 	otherError := r.Error != "" && s.Error != "" && !Alike(r.Error, s.Error)
 	switch {
-	case otherError:
+	case otherError || r.differsAt(s, point.CustomFaults):
 		return Different
 	case nested || r.SharesLine(s) && r.Error == s.Error:
 		return Same
@@ -70,6 +70,31 @@ func (r *Requirements) compare(s *Requirements, kind event.FailureKind) Match {
 		return Unknown
 	}
 	return Different
+}
+
+// fileFaults have a file as their point.
+const fileFaults = point.DiskErrors | point.LostData
+
+// subjects returns the needs whose points are part of a bug: custom faults, and those of files.
+func (r *Requirements) subjects() point.Needs {
+	return slices.DeleteFunc(slices.Clone(r.Faults), func(n point.Need) bool {
+		return n.Point == "" || n.Family&(fileFaults|point.CustomFaults) == 0
+	})
+}
+
+// differsAt reports whether two causes have subjects among some families, but none in common.
+func (r *Requirements) differsAt(s *Requirements, families point.Family) bool {
+	points := func(r *Requirements) (list []string) {
+		for _, n := range r.subjects() {
+			if n.Family&families != 0 {
+				list = append(list, n.Point)
+			}
+		}
+		return list
+	}
+	own, other := points(r), points(s)
+	shared := slices.ContainsFunc(own, func(p string) bool { return slices.Contains(other, p) })
+	return len(own) > 0 && len(other) > 0 && !shared
 }
 
 // SharesLine reports whether two causes have a line, and the same one.

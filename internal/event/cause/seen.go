@@ -27,7 +27,7 @@ type vocabulary struct {
 func (s Seen) at(check Symptom) vocabulary {
 	v := vocabulary{seeds: s.Seeds}
 	for _, other := range append([]Symptom{check}, s.Symptoms...) {
-		if other.Key != check.Key {
+		if other.Unmoved() != check.Unmoved() {
 			continue
 		}
 		lines := strings.Split(other.Wording, "\n")
@@ -41,32 +41,32 @@ func (s Seen) at(check Symptom) vocabulary {
 }
 
 func appendLine(list [][]string, line string) [][]string {
-	words := strings.Fields(line)
+	words := normalized(line)
 	if slices.ContainsFunc(list, func(old []string) bool { return slices.Equal(old, words) }) {
 		return list
 	}
 	return append(list, words)
 }
 
-// isOpen reports whether a part of a message is a value, given the number of its forms. It is not if
-// one more form would probably have shown in so many seeds.
-func (v vocabulary) isOpen(forms int) bool {
+// IsValue reports whether a part of a message is a value, given the number of its forms in some seeds. It
+// is not if one more form would probably have shown.
+func IsValue(forms int, seeds uint64) bool {
 	const (
 		fewest      = 3
 		countless   = 24 // a row keeps only a few more
 		significant = 0.05
 	)
-	unseen := math.Pow(float64(forms)/float64(forms+1), float64(v.seeds))
+	unseen := math.Pow(float64(forms)/float64(forms+1), float64(seeds))
 	return forms >= countless || forms >= fewest && unseen > significant
 }
 
 // explains reports whether each line of a wording has occurred before, apart from its values.
 func (v vocabulary) explains(wording string) bool {
 	lines := strings.Split(wording, "\n")
-	if !v.has(v.first, lines[0]) && !v.isFreeText() {
+	all := slices.Concat(v.first, v.further)
+	if !v.has(all, lines[0]) && !v.isFreeText() {
 		return false
 	}
-	all := slices.Concat(v.first, v.further)
 	isNew := func(line string) bool { return !v.has(all, line) }
 	return v.furtherLinesVary() || !slices.ContainsFunc(lines[1:], isNew)
 }
@@ -77,9 +77,9 @@ func (v vocabulary) has(lines [][]string, line string) bool {
 	if slices.ContainsFunc(lines, func(old []string) bool { return withoutPlaceholders(strings.Join(old, " ")) == own }) {
 		return true
 	}
-	words := strings.Fields(line)
+	words := normalized(line)
 	for i, forms := range formsOf(words, lines) {
-		if !slices.Contains(forms, masked(words[i])) && !v.isValue(forms) {
+		if !slices.Contains(forms, words[i]) && !v.isValue(forms) {
 			return false
 		}
 	}
@@ -87,18 +87,18 @@ func (v vocabulary) has(lines [][]string, line string) bool {
 }
 
 func (v vocabulary) isValue(forms []string) bool {
-	return slices.Contains(forms, anything) || v.isOpen(len(forms))
+	return slices.Contains(forms, anything) || IsValue(len(forms), v.seeds)
 }
 
 // formsOf returns, for each of some words, those that similar lines have in its place.
 func formsOf(words []string, lines [][]string) [][]string {
 	forms := make([][]string, len(words))
 	for _, line := range lines {
-		if len(line) != len(words) || !alike(line, words) {
+		if len(line) != len(words) || !alike(line, words) || slices.Equal(line, []string{anything}) {
 			continue
 		}
 		for i, word := range line {
-			if word = masked(word); !slices.Contains(forms[i], word) {
+			if !slices.Contains(forms[i], word) {
 				forms[i] = append(forms[i], word)
 			}
 		}
@@ -109,7 +109,7 @@ func formsOf(words []string, lines [][]string) [][]string {
 // isFreeText reports whether the first lines have nothing in common that a later seed would repeat.
 func (v vocabulary) isFreeText() bool {
 	n := countUnlike(v.first)
-	return n > MostMessages && v.isOpen(n)
+	return n > MostMessages && IsValue(n, v.seeds)
 }
 
 // MostMessages is the number of messages beyond which a check is taken to report free text.
@@ -117,7 +117,7 @@ const MostMessages = 8
 
 func (v vocabulary) furtherLinesVary() bool {
 	isLearned := slices.ContainsFunc(v.further, func(line []string) bool { return slices.Equal(line, []string{anything}) })
-	return isLearned || v.isOpen(min(countUnlike(v.further), countUnlike(v.endings)))
+	return isLearned || IsValue(min(countUnlike(v.further), countUnlike(v.endings)), v.seeds)
 }
 
 func countUnlike(lines [][]string) int {
@@ -137,7 +137,7 @@ func (s Seen) Generalize(symptom Symptom) Symptom {
 	all := slices.Concat(v.first, v.further)
 	lines := strings.Split(symptom.Wording, "\n")
 	for n, line := range lines {
-		words := strings.Fields(line)
+		words := normalized(line)
 		for i, forms := range formsOf(words, all) {
 			if v.isValue(forms) {
 				words[i] = anything

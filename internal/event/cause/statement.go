@@ -14,44 +14,41 @@ var (
 	// A sentence starts at the margin, or is an item of a list of errors.
 	sentence = regexp.MustCompile(`^(\pL|\s*[*-] \pL)`)
 
-	// A line that starts with a value is a sentence too, unless it sums up a listing above it.
-	counted = regexp.MustCompile(`^["\d]`)
+	// A line that starts with a count or a quotation is a sentence too, unless it sums up a listing above it.
+	counted = regexp.MustCompile(`^("|\d+:? \pL)`)
+
+	// stack matches the heading of a stack, and each of its frames.
+	stack = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$|^.*\n\s+\S+\.(go|s):\d+( \+0x\w+)?$`)
 
 	// An indented line may be prose if it starts with a word, and does not end as a line of code does.
 	indented = regexp.MustCompile(`^\s+\pL+([:\s].*[^,{(\[])?$`)
 )
 
-// statement returns the lines of a message that say what went wrong. It leaves out the listings and
-// remarks that differ in every run: stacks, diffs, dumps, histories, and lines in parentheses. A line
-// that ends with a colon is joined with the next one. The result has at least one line.
+// statement returns the distinct lines of a message that say what went wrong. It leaves out the listings
+// that differ in every run: stacks, diffs, dumps, logs and histories. The result has at least one line.
 func statement(message string) []string {
-	const mostLines, mostBytes = 8, 16 << 10
+	const mostLines, mostBytes = 32, 32 << 10
 	if !strings.Contains(message, "\n") {
 		return []string{message}
 	}
 	if a, ok := event.ParseAssertion(message); ok {
 		failed, _, _ := strings.Cut(a.Error, "\nDiff:\n")
+		failed = strings.Replace(failed, ":\n", ": ", 1) // as after "Received unexpected error"
 		message = strings.TrimSpace(a.Before) + " " + failed + "\n" + a.Remark
 	}
-	first, rest, _ := strings.Cut(message, "\n")
+	first, rest, _ := strings.Cut(message[:min(len(message), mostBytes)], "\n")
 	lines := []string{first}
+	seen := []string{withoutPlaceholders(wording(first))}
 	afterListing := false
-	for line := range strings.Lines(event.WithoutStack(rest[:min(len(rest), mostBytes)])) {
+	for line := range strings.Lines(stack.ReplaceAllString(rest, "")) {
 		line = strings.TrimRight(line, " \t\r\n")
 		counts := isProse(line) || counted.MatchString(line) && !afterListing
 		afterListing = !counts && line != ""
-		if isViolation(lines[len(lines)-1]) { // its evidence follows, up to the next one
-			counts = counts && isViolation(line)
-		}
-		if !counts {
-			continue
-		}
-		line = strings.TrimLeft(line, " \t*-")
-		last := len(lines) - 1
-		if above := strings.TrimSpace(lines[last]); above == "" || strings.HasSuffix(above, ":") {
-			lines[last] = strings.TrimSpace(above + " " + line)
-		} else if len(lines) < mostLines {
-			lines = append(lines, line)
+		isEvidence := isViolation(lines[len(lines)-1]) && !isViolation(line)
+		words := withoutPlaceholders(wording(line))
+		if counts && !isEvidence && !slices.Contains(seen, words) && len(lines) < mostLines {
+			lines = append(lines, strings.TrimLeft(line, " \t*-"))
+			seen = append(seen, words)
 		}
 	}
 	return lines
@@ -79,16 +76,6 @@ func statementOf(f *event.Failure) []string {
 	return lines
 }
 
-// continuation returns what a statement has joined to the first line of a failure's message.
-func continuation(f *event.Failure, lines []string) string {
-	own := strings.TrimPrefix(f.Identity(), f.Place.String()+": ")
-	joined, ok := strings.CutPrefix(lines[0], strings.TrimSpace(own))
-	if !ok {
-		return ""
-	}
-	return joined
-}
-
 // Statement returns the lines of a failure's message that count in comparisons.
 func Statement(f *event.Failure) string {
 	return strings.Join(statement(cmp.Or(f.Brief, f.Message)), "\n")
@@ -98,10 +85,15 @@ func Statement(f *event.Failure) string {
 func Summary(message string) string {
 	const longest = 200 // bytes of a further line
 	lines := statement(message)
-	for i := 1; i < len(lines); i++ {
-		lines[i] = text.Shorten(lines[i], longest)
+	summary := lines[0]
+	for _, line := range lines[1:] {
+		summary = strings.TrimSpace(summary)
+		if !strings.HasSuffix(summary, ":") && summary != "" {
+			summary += ";"
+		}
+		summary += " " + text.Shorten(line, longest)
 	}
-	return strings.Join(lines, "; ")
+	return summary
 }
 
 // tally matches a remark such as "(6 are missing in all)", which a smaller run may lack.
@@ -144,16 +136,16 @@ func LastError(f *event.Failure) string {
 var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pipe|no route to host|unreachable|unavailable|` +
 	`timed out|i/o timeout|deadline exceeded|context canceled|closed network connection|\bEOF\b`)
 
-// IsConsequence reports whether a failure only shows that a process is gone, which an earlier failure of
-// its run has ended. A wrong result, a leak or the panic of a host may be another bug.
+// IsOutage reports whether a failure has the error of a server that is down or stuck.
+func IsOutage(f *event.Failure) bool { return outage.MatchString(Statement(f)) }
+
+// IsConsequence reports whether a failure only shows the outage that an earlier panic or exit of its run
+// has caused. A wrong result, a leak or the panic of a host may be another bug.
 func IsConsequence(f, earlier *event.Failure) bool {
 	hostPanics := func(f *event.Failure) bool { return f.Kind == event.Panic && f.Host != "" }
-	endsProcess := earlier.Kind == event.EarlyExit || hostPanics(earlier) && !earlier.Recovered
-	switch {
-	case !endsProcess || hostPanics(f):
+	if hostPanics(f) || !hostPanics(earlier) && earlier.Kind != event.EarlyExit {
 		return false
-	case f.Kind == event.TimedOut || f.Kind == event.Panic:
-		return true
 	}
-	return outage.MatchString(Statement(f))
+	needsProcess := f.Kind == event.TimedOut || f.Kind == event.Panic
+	return needsProcess && !earlier.Recovered || IsOutage(f)
 }

@@ -38,7 +38,7 @@ func symptomOf(f *event.Failure) Symptom {
 		}
 		return Symptom{Key: event.Key{Kind: event.Hang, Place: f.Stack[0], Name: f.Advice}}
 	case f.Kind == event.Panic && f.Name != "": // the name is the first line of the panic's value
-		lines[0] = f.Name + continuation(f, lines)
+		lines[0] = f.Name
 		return Symptom{event.Key{Kind: event.Panic, Place: f.Place}, wordingOf(lines)}
 	case f.Kind == event.EarlyExit && f.Name == "" && f.Place == (event.Frame{}): // hosts that differ in a number are replicas
 		lines[0] = event.Shape(lines[0])
@@ -60,6 +60,9 @@ func symptomOf(f *event.Failure) Symptom {
 		if m := label.FindStringSubmatch(message); m != nil {
 			name = m[1]
 		}
+	}
+	if f.AfterExit != "" {
+		lines = append(lines, f.AfterExit)
 	}
 	return Symptom{event.Key{Kind: f.Kind, Place: f.Place, Name: name}, wordingOf(lines)}
 }
@@ -88,9 +91,17 @@ func (s Symptom) String() string {
 	return strings.TrimSpace(fmt.Sprintf("%v %s %s %s %s %s", s.Place, s.Place.File, s.Place.Function, s.Kind, s.Name, s.Wording))
 }
 
-// Like reports whether two symptoms differ only in single words, which may be keys or names.
+// Like reports whether two symptoms differ only in single words, which may be keys or names, and in the
+// order of their lines.
 func (s Symptom) Like(other Symptom) bool {
-	return s.Key == other.Key && slices.EqualFunc(strings.Split(s.Wording, "\n"), strings.Split(other.Wording, "\n"), Alike)
+	return s.Key == other.Key && s.hasLinesOf(other) && other.hasLinesOf(s)
+}
+
+func (s Symptom) hasLinesOf(other Symptom) bool {
+	own := strings.Split(s.Wording, "\n")
+	return !slices.ContainsFunc(strings.Split(other.Wording, "\n"), func(line string) bool {
+		return !slices.ContainsFunc(own, func(ownLine string) bool { return Alike(ownLine, line) })
+	})
 }
 
 // StartsLike is like Like, but compares only the first lines of the wordings.

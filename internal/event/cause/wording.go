@@ -22,35 +22,36 @@ const value = "_"
 // mostWords bounds the wording of a line.
 const mostWords = 32
 
-// wordingOf returns the wording of a statement, without the lines that repeat an earlier one.
+// wordingOf returns the wording of a statement.
 func wordingOf(statement []string) string {
 	var lines []string
-	add := func(line string) {
-		if !slices.ContainsFunc(lines, func(old string) bool { return Alike(old, line) }) {
-			lines = append(lines, line)
-		}
-	}
 	for _, line := range statement {
 		words := wording(line)
-		add(words)
+		lines = append(lines, words)
 		if i := strings.LastIndex(line, ": "); i >= 0 && len(strings.Fields(words)) == mostWords {
-			add(wording(line[i:])) // the innermost error of a long chain
+			lines = append(lines, wording(line[i:])) // the innermost error of a long chain
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-// masked returns a placeholder for a single letter, which is the name of a node, and else the word.
-func masked(word string) string {
-	if len(word) == 1 && word != anything {
-		return value
+// normalized returns the words of a wording. A single letter, which is the name of a node, becomes a
+// placeholder, and the noun after a placeholder becomes singular.
+func normalized(wording string) []string {
+	words := strings.Fields(wording)
+	for i, word := range words {
+		if len(word) == 1 && word != anything {
+			words[i] = value
+		} else if i > 0 && words[i-1] == value && len(word) > len("was") {
+			words[i] = strings.TrimSuffix(word, "s")
+		}
 	}
-	return word
+	return words
 }
 
-// withoutPlaceholders returns a wording without its values and the names of nodes.
+// withoutPlaceholders returns a normalized wording without its placeholders.
 func withoutPlaceholders(wording string) string {
-	return strings.Join(slices.DeleteFunc(strings.Fields(wording), func(word string) bool { return masked(word) == value }), " ")
+	return strings.Join(slices.DeleteFunc(normalized(wording), func(word string) bool { return word == value }), " ")
 }
 
 // wording returns the leading words of a line. It replaces each run of evident values, and omits the

@@ -20,7 +20,32 @@ func pastRows(earlier *report.Overview) []*report.Row {
 	if earlier.Status == report.StatusIncomplete { // or completing a sweep would hide its new causes
 		past = slices.DeleteFunc(past, (*report.Row).IsNew)
 	}
+	learnValues(past)
 	return past
+}
+
+// learnValues adds to each row what all rows of its test show about the values in its message. A rare bug
+// has one seed a night, and so a row for each of its keys.
+func learnValues(rows []*report.Row) {
+	for _, row := range rows {
+		var pooled cause.Seen
+		for _, other := range rows {
+			if other.TestID == row.TestID && len(row.Checks) > 0 && slices.ContainsFunc(other.Checks, row.Checks[0].Like) {
+				pooled.Symptoms = append(pooled.Symptoms, other.Checks...)
+				pooled.Seeds += other.Seeds
+			}
+		}
+		for _, check := range slices.Clone(row.Checks) {
+			addGeneral(row, pooled.Generalize(check))
+		}
+	}
+}
+
+// addGeneral adds a check with wildcards to a row, and ignores any other.
+func addGeneral(row *report.Row, check cause.Symptom) {
+	if check.IsGeneral() && row.Hunt == "" && !slices.Contains(row.Checks, check) {
+		row.Checks = append(row.Checks, check)
+	}
 }
 
 // recall returns the value of [triage.Sorter.Earlier] for a test. A new message then gets a row of its own,
@@ -111,10 +136,11 @@ func matchChecks(row, old *report.Row) (list []match) {
 
 // inheritValues lets a row keep what the earlier seeds have shown about the values in its message.
 func (m match) inheritValues() {
-	general := m.old.Causes()[0].Seen.Generalize(m.oldCheck)
-	general.Key = m.check.Key
-	if general.IsGeneral() && !slices.Contains(m.row.Checks, general) {
-		m.row.Checks = append(m.row.Checks, general)
+	for _, check := range m.old.Checks {
+		if check.Key == m.oldCheck.Key {
+			check.Key = m.check.Key
+			addGeneral(m.row, check)
+		}
 	}
 }
 
@@ -152,16 +178,25 @@ func (m match) doubt() string {
 	isFurther := func(s cause.Symptom) bool {
 		return !slices.ContainsFunc(matches, func(other match) bool { return other.check == s })
 	}
+	isNew := func(message string) bool {
+		return !slices.ContainsFunc(m.old.Consequences, func(old string) bool { return sameText(old, message) })
+	}
 	switch {
 	case r.Known:
 	case r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran):
 		return "was far less frequent"
 	case m.check.Place.Line != m.oldCheck.Place.Line:
 		return fmt.Sprint("was at line ", m.oldCheck.Place.Line)
-	case slices.ContainsFunc(r.Checks, isFurther):
+	case slices.ContainsFunc(r.Checks, isFurther) || slices.ContainsFunc(r.Consequences, isNew):
 		return "had fewer messages"
+	case r.Hunt != "" && !sameText(r.Message, m.old.Message): // only its line identifies it
+		return "had another message"
 	}
 	return ""
+}
+
+func sameText(a, b string) bool {
+	return cause.Compare(cause.Cause{Message: a}, cause.Cause{Message: b}, cause.Text) == cause.Same
 }
 
 // absence returns an earlier cause that has not recurred. It is gone if, at an unchanged rate, there is at
@@ -201,7 +236,7 @@ func countEvidence(old *report.Row, current *report.Outcome) uint64 {
 	if slices.ContainsFunc(current.Rows, mayInclude) {
 		return 0
 	}
-	return current.Count.CountPassed(old.NeededFaults())
+	return old.CountEvidence(&current.Count)
 }
 
 // isNewlyAvoided reports whether a sweep leaves out a fault that an earlier cause has had, and may need.
@@ -210,10 +245,11 @@ func isNewlyAvoided(old *report.Row, avoided point.Needs) bool {
 		if slices.Contains(old.Avoided, n) {
 			return false
 		}
-		if old.Cause == nil {
-			return old.Common&n.Family != 0 || old.Exposed == 0
+		if old.Cause != nil && old.Cause.Faults.Families()&n.Family != 0 {
+			return slices.ContainsFunc(old.Cause.Faults, n.Overlaps)
 		}
-		return slices.ContainsFunc(old.Cause.Faults, n.Overlaps)
+		unrecorded := old.Cause == nil && old.Exposed == 0
+		return unrecorded || old.NeededFaults()&n.Family != 0
 	})
 }
 

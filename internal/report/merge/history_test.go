@@ -41,7 +41,7 @@ func night(t *testing.T, earlier *report.Overview, first, seeds uint64, rows ...
 		r.Ran = seeds
 		outcome.Count.Failed += r.Seeds
 	}
-	outcome.Count.AddPassed(point.Crashes|point.LostData|point.DiskErrors, outcome.Count.CountPassed(0))
+	outcome.Count.AddPassed(point.Crashes|point.LostData|point.DiskErrors|point.CustomFaults, outcome.Count.CountPassed(0))
 	now := &report.Overview{Tests: []*report.Outcome{outcome}}
 	if earlier != nil {
 		Compare(now, storedCopy(t, earlier))
@@ -141,23 +141,40 @@ func TestGoneNeedsSeedsWithItsFaults(t *testing.T) {
 	undiagnosed.Common = point.Pauses
 	despiteAvoiding := requiring(point.DiskErrors, row(10, "lost"))
 	despiteAvoiding.Avoided = point.Needs{index}
+	quota := row(10, "lost")
+	quota.Cause = &cause.Requirements{Faults: point.Needs{{Family: point.CustomFaults, Point: "quota"}}}
+	alwaysPaused := requiring(point.Crashes, row(10, "lost"))
+	alwaysPaused.Common = point.Crashes | point.Pauses
 	for name, c := range map[string]struct {
 		old     *report.Row
 		avoided point.Needs
 		want    report.Trend
 	}{
-		"with its fault":             {atIndex, nil, report.Gone},
-		"without it":                 {requiring(point.Pauses, row(10, "lost")), nil, report.Unseen},
-		"without that of its seeds":  {undiagnosed, nil, report.Unseen},
-		"avoiding its point":         {atIndex, point.Needs{index}, report.Unseen},
-		"avoiding another point":     {atIndex, point.Needs{{Family: point.DiskErrors, Point: "/log"}}, report.Gone},
-		"avoiding as much as before": {despiteAvoiding, point.Needs{index}, report.Gone},
+		"with its fault":               {atIndex, nil, report.Gone},
+		"without it":                   {requiring(point.Pauses, row(10, "lost")), nil, report.Unseen},
+		"without that of its seeds":    {undiagnosed, nil, report.Unseen},
+		"with another custom fault":    {quota, nil, report.Unseen},
+		"without one of all its seeds": {alwaysPaused, nil, report.Unseen},
+		"avoiding its point":           {atIndex, point.Needs{index}, report.Unseen},
+		"avoiding another point":       {atIndex, point.Needs{{Family: point.DiskErrors, Point: "/log"}}, report.Gone},
+		"avoiding as much as before":   {despiteAvoiding, point.Needs{index}, report.Gone},
 	} {
 		now := night(t, nil, 1001, 1000)
 		now.Tests[0].Count.Avoided = c.avoided
 		Compare(now, storedCopy(t, night(t, nil, 1, 1000, c.old)))
 		if got := now.Absent[0].Trend; got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestKeysOfARareBugAreLearned(t *testing.T) {
+	o := new(report.Overview)
+	for i, name := range []string{"ann", "bob", "eve", "joe", "max"} {
+		r := row(10, name+" is absent")
+		r.Seeds = 1
+		if o = night(t, o, 1, 1000, r); r.IsNew() != (i < 3) {
+			t.Fatalf("%s: got\n%s", name, o.Text())
 		}
 	}
 }
@@ -198,7 +215,9 @@ func TestSavedFailureThatFailsAgainIsNew(t *testing.T) {
 func TestOngoingCauseThatHasChanged(t *testing.T) {
 	further := row(10, "lost")
 	further.Checks = append(further.Checks, row(20, "money has vanished").Checks...)
-	for want, r := range map[string]*report.Row{"was at line 10": row(11, "lost"), "had fewer messages": further} {
+	followed := row(10, "lost")
+	followed.Consequences = []string{"billing hangs"}
+	for want, r := range map[string]*report.Row{"was at line 10": row(11, "lost"), "had fewer messages": further, "fewer messages": followed} {
 		o := night(t, night(t, nil, 1, 1000, row(10, "lost")), 1001, 1000, r)
 		if len(o.Notices) != 1 || !strings.Contains(o.Notices[0].Message, want) {
 			t.Errorf("want a notice with %q, got %v", want, o.Notices)

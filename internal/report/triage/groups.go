@@ -12,7 +12,6 @@ import (
 )
 
 const (
-	maxEndings  = 3  // groups whose messages start alike; more mean that their further lines vary freely
 	maxWordings = 32 // that a group keeps for comparison
 	maxEarly    = 24 // failures of one check that show which of its words are values
 	maxOthers   = 3  // further messages in a row
@@ -240,7 +239,9 @@ func (s *Sorter) join(k check, x numbered) {
 	// A wording that is like those of two groups shows that they differ only in values.
 	s.merge(func(g *group) bool { return sameCheck(g) && g.covers(x.Symptom, added.phrasing) })
 	sameStart := func(g *group) bool { return sameCheck(g) && g.startsLike(x.Symptom) }
-	if s.countGroups(sameStart) > maxEndings && strings.Contains(x.Symptom.Wording, "\n") {
+	endings := s.countGroups(sameStart)
+	endingsVary := endings > maxOthers && cause.IsValue(endings, uint64(len(s.early[k])))
+	if endingsVary && strings.Contains(x.Symptom.Wording, "\n") {
 		s.merge(sameStart).breadth = startAlike
 	}
 	if s.countStarts(k) > cause.MostMessages {

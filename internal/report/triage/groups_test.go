@@ -145,6 +145,7 @@ func TestFurtherLines(t *testing.T) {
 		rows     int
 	}{
 		"two errors":            {[]string{"the audit failed\nthe gauge is off", "the audit failed\na payment has been lost"}, 2},
+		"five, again and again": {slices.Repeat(logs, 5), 5},
 		"many different ones":   {logs, 1},
 		"beside another reason": {append(slices.Clone(logs), "no quorum was reached in time"), 2},
 	} {

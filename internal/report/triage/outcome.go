@@ -27,7 +27,8 @@ func (s *Sorter) Rows(id report.TestID) []*report.Row {
 			out.Families = r.faults
 			out.Common = ^r.lacking
 		}
-		out.Exposed = s.count.CountPassed(out.NeededFaults()) + s.count.Ran - s.count.CountPassed(0)
+		out.Exposed = out.CountEvidence(s.count) + s.count.Ran - s.count.CountPassed(0)
+		out.Consequences = r.consequences()
 		out.Avoided = s.count.Avoided
 		out.Needs = out.Requirement(s.count.Passing)
 		for _, g := range r.groups {

@@ -322,6 +322,14 @@ func (s *Sorter) PruneHints(reports ...*report.Report) {
 	}
 }
 
+func (r *row) consequences() []string {
+	var list []string
+	for _, g := range r.groups {
+		list = append(list, g.consequences...)
+	}
+	return list
+}
+
 // hasSeeds reports whether the row has more than a saved failure.
 func (r *row) hasSeeds() bool {
 	return len(r.seeds) > 0 || slices.ContainsFunc(r.groups, func(g *group) bool { return g.Known })
@@ -367,9 +375,7 @@ func (s *Sorter) summary(r *row) report.Group {
 			sum.Others = append(sum.Others, g.others()...)
 		}
 	}
-	for _, g := range r.groups {
-		sum.Others = append(sum.Others, g.consequences...)
-	}
+	sum.Others = append(sum.Others, r.consequences()...)
 	sum.Others = sum.Others[:min(len(sum.Others), maxOthers)]
 	return sum
 }

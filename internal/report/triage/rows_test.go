@@ -148,14 +148,15 @@ func TestConsequenceOfPanicHasNoRow(t *testing.T) {
 		first, later event.Failure
 		rows         int
 	}{
-		"a refused connection":     {panics, refused, 1},
-		"a wait":                   {panics, timeout, 1},
-		"a call on the dead host":  {panics, event.Failure{Kind: event.Panic, Name: "down", Message: "the test itself panicked"}, 1},
-		"a wait after an exit":     {event.Failure{Kind: event.EarlyExit, Host: "server", Message: "it exited"}, timeout, 1},
-		"a wrong result":           {panics, event.Failure{Kind: event.FailedCheck, Message: "a payment is gone"}, 2},
-		"the panic of a peer":      {panics, event.Failure{Kind: event.Panic, Host: "peer", Name: "bad index", Message: "bad index"}, 2},
-		"a process that survives":  {recovered, timeout, 2},
-		"an outage before a panic": {refused, panics, 2},
+		"a refused connection":      {panics, refused, 1},
+		"a wait":                    {panics, timeout, 1},
+		"a call on the dead host":   {panics, event.Failure{Kind: event.Panic, Name: "down", Message: "the test itself panicked"}, 1},
+		"a wait after an exit":      {event.Failure{Kind: event.EarlyExit, Host: "server", Message: "it exited"}, timeout, 1},
+		"the response of a handler": {recovered, refused, 1},
+		"a wrong result":            {panics, event.Failure{Kind: event.FailedCheck, Message: "a payment is gone"}, 2},
+		"the panic of a peer":       {panics, event.Failure{Kind: event.Panic, Host: "peer", Name: "bad index", Message: "bad index"}, 2},
+		"a process that survives":   {recovered, timeout, 2},
+		"an outage before a panic":  {refused, panics, 2},
 	} {
 		s := newSweep()
 		failures := []event.Failure{c.first, c.later}

@@ -110,6 +110,8 @@ func (rp *reporter) suggestSetAside(rep *report.Report) {
 func (rp *reporter) knownPattern(rep *report.Report) string {
 	f := rep.Failures[0]
 	switch {
+	case f.Kind != event.Runaway && cause.Summary(f.Message) != text.FirstLine(f.Message):
+		return report.WholePattern(rp.sweep.Messages(rep))
 	case f.Kind != event.Runaway:
 		return report.KnownPattern(rp.sweep.Messages(rep))
 	case f.Name == "" || len(f.Stack) == 0: // an exceeded limit cannot be known

@@ -118,10 +118,24 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 			event.SortFailures(o.Failures)
 		}
 		rn.revealPanic(o)
+		noteExit(o)
 		expected := rn.expects(o.Failures[0])
 		o.Expected, o.Known = o.Known || expected, o.Known && !expected
 	}
 	return o, logged
+}
+
+// noteExit lets an exit that no fault has provoked identify the outages of its run. A host that restarts
+// has no failure of its own, and all its bugs look alike to a client.
+func noteExit(o *trial.Outcome) {
+	if len(o.Exits.Unprovoked) == 0 {
+		return
+	}
+	for i := range o.Failures {
+		if f := &o.Failures[i]; cause.IsOutage(f) {
+			f.AfterExit = o.Exits.Unprovoked[0].LastWords()
+		}
+	}
 }
 
 // revealPanic makes an unexpected, unrecovered panic the first failure of a run that has failed as

@@ -1,7 +1,6 @@
 package event
 
 import (
-	"path/filepath"
 	"regexp"
 )
 
@@ -11,9 +10,6 @@ var (
 
 	// margin precedes the further lines of a section.
 	margin = regexp.MustCompile(`(?m)^ *\t +\t`)
-
-	// stackHeading may start the stack with which loggers and assertion libraries end a message.
-	stackHeading = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$`)
 )
 
 // An Assertion is a failed assertion of package testify.
@@ -38,15 +34,4 @@ func ParseAssertion(message string) (a Assertion, ok bool) {
 		}
 	}
 	return a, ok
-}
-
-// WithoutStack returns a message without the stack at its end.
-func WithoutStack(message string) string {
-	if at := stackHeading.FindStringIndex(message); at != nil {
-		message = message[:at[0]]
-	}
-	if calls := ParseDump(message); len(calls) > 0 && filepath.IsAbs(calls[0].File) {
-		message = message[:calls[0].Offset]
-	}
-	return message
 }
