@@ -97,11 +97,16 @@ func CompareSamples(a, b *Sample) int {
 func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
 	var list []*Sample
 	var sampled []*event.Failure // of each sample
-	var symptoms cause.Set
+	var symptoms []cause.Symptom
 	for i := range s.Failures {
 		f := &s.Failures[i]
 		counts := i == 0 && s.Verdict != Expected || i > 0 && s.Verdict != Known
-		if !symptoms.Add(*f) || !counts {
+		symptom := cause.Of(f)
+		if isRepetition(symptom, symptoms) {
+			continue
+		}
+		symptoms = append(symptoms, symptom)
+		if !counts {
 			continue
 		}
 		origin := slices.IndexFunc(sampled, func(earlier *event.Failure) bool { return cause.IsConsequence(f, earlier) })
@@ -111,13 +116,21 @@ func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
 		}
 		sampled = append(sampled, f)
 		list = append(list, &Sample{
-			Seed: s.Seed, Symptom: cause.Of(f), Message: cause.Summary(f.Message), Error: cause.LastError(f),
+			Seed: s.Seed, Symptom: symptom, Message: cause.Summary(f.Message), Error: cause.LastError(f),
 			Verdict: s.Verdict, Steps: s.Steps, Took: took, Ignore: Ignoring(s.Failures[:i]),
 			Faults: faults.Total, Families: faults.All(), Profile: faults.Profile,
 			Kinds: strings.Join(slices.Sorted(maps.Keys(faults.Kinds)), "\n"),
 		})
 	}
 	return list
+}
+
+// isRepetition reports whether a symptom adds nothing to the earlier ones of its run. A few that differ in
+// a word are kept, since that word may be more than a key.
+func isRepetition(s cause.Symptom, earlier []cause.Symptom) bool {
+	const mostAlike = 4
+	alike := slices.DeleteFunc(slices.Clone(earlier), func(other cause.Symptom) bool { return !s.Like(other) })
+	return len(alike) >= mostAlike || slices.ContainsFunc(alike, func(other cause.Symptom) bool { return other.Words() == s.Words() })
 }
 
 // Ignoring returns the value of [trial.Mode.Ignore] for some failures.

@@ -21,7 +21,8 @@ var (
 	stack = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$|^.*\n\s+\S+\.(go|s):\d+( \+0x\w+)?$`)
 
 	// An indented line may be prose if it starts with a word, and does not end as a line of code does.
-	indented = regexp.MustCompile(`^\s+\pL+([:\s].*[^,{(\[])?$`)
+	// The context in a diff has both spaces and a tab.
+	indented = regexp.MustCompile(`^( +|\t+)\pL+([:\s].*[^,{(\[])?$`)
 )
 
 // statement returns the distinct lines of a message that say what went wrong. It leaves out the listings

@@ -55,6 +55,7 @@ func TestCauseOfMessages(t *testing.T) {
 		{"1 error occurred:\n\t* node 1 is behind", "2 errors occurred:\n\t* node 1 is behind\n\t* node 2 is behind", true},
 		{"a replica is wrong\n(b is right so far)", "a replica is wrong\n(c cannot be read)", true},
 		{"durability violated: k1 is lost\nb is right so far", "durability violated: k2 is lost\nno other replica can be read", true},
+		{"texts differ:\n  \tthe first line of it\n- \tx", "texts differ:\n  \tquite another beginning\n+ \ty", true},
 		{"order 1 is lost\norder 2 is lost", "order 3 is lost", true},
 		{assertion("Not equal: \nexpected: 1\nactual  : 2"), assertion("Not equal: \nexpected: \"a b\"\nactual  : \"\"\n\nDiff:\n--- Expected\n-a b"), true},
 

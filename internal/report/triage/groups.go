@@ -131,6 +131,9 @@ func maskDifferences(messages []string) string {
 
 // add adds a seed that has one of the group's causes.
 func (g *group) add(x sample) {
+	if g.endsWith(x.Seed) {
+		return
+	}
 	g.AddSample(&x.Sample)
 	g.Later = g.Later && x.Later()
 	if !g.Known {
@@ -140,6 +143,11 @@ func (g *group) add(x sample) {
 	if !x.isOutdone(g.samples) {
 		g.addSamples(x)
 	}
+}
+
+// endsWith reports whether a seed is the group's latest. A seed counts once, even with several symptoms.
+func (g *group) endsWith(seed uint64) bool {
+	return len(g.members) > 0 && g.members[len(g.members)-1].seed == seed
 }
 
 func (g *group) addConsequences(messages []string) {
@@ -158,7 +166,6 @@ func (g *group) addSamples(list ...sample) {
 
 // absorb adds the seeds of another group.
 func (g *group) absorb(other *group) {
-	g.Merge(other.Group)
 	for i, c := range other.symptoms {
 		if slices.Contains(g.symptoms, c) || len(g.symptoms) >= maxWordings+maxOthers {
 			continue
@@ -168,6 +175,10 @@ func (g *group) absorb(other *group) {
 			g.symptoms, g.texts = append(g.symptoms, c), append(g.texts, other.texts[i])
 		}
 	}
+	if len(other.members) == 1 && g.endsWith(other.members[0].seed) {
+		return
+	}
+	g.Merge(other.Group)
 	g.Later = g.Later && other.Later
 	g.members = append(g.members, other.members...)
 	g.breadth = max(g.breadth, other.breadth)

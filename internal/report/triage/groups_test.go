@@ -154,3 +154,30 @@ func TestFurtherLines(t *testing.T) {
 		}
 	}
 }
+
+// Only an earlier report can tell whether the second word is a key, so its row must have both.
+func TestSimilarFailuresOfOneSeed(t *testing.T) {
+	for _, recalls := range []bool{false, true} {
+		s := newSweep()
+		old := new(report.Row)
+		s.Earlier = func(c cause.Symptom) *report.Row {
+			if recalls && strings.Contains(c.Wording, "thumbnail") {
+				return old
+			}
+			return nil
+		}
+		failures := []event.Failure{
+			{Kind: event.FailedCheck, Name: "store", Message: "the thumbnail was not written"},
+			{Kind: event.FailedCheck, Name: "store", Message: "the payment was not written"},
+		}
+		for seed := range uint64(3) {
+			end(s, report.Seed{Seed: seed, Verdict: report.Failed, Failures: failures}, trial.Faults{})
+		}
+		rows := s.Rows(report.TestID{})
+		separate := len(rows) == 2 && rows[1].Seeds == 3
+		together := len(rows) == 1 && len(rows[0].Checks) == 2
+		if recalls && !separate || !recalls && !together || rows[0].Seeds != 3 || rows[0].Free != 3 {
+			t.Errorf("with an earlier row: %t; got\n%s", recalls, s.Table())
+		}
+	}
+}
