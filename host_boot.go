@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/journal"
@@ -423,9 +424,11 @@ func (h *Host) lastOutput() (out life.Output) {
 	n := len(lines)
 	if n > 0 && h.server.Reason != nil {
 		out.Line = h.server.Reason(lines)
+		out.Words = cause.Gist(out.Line)
 		out.Clause = fmt.Sprintf("; last output: %.300s", out.Line)
 	} else if n > 0 {
 		out.Line = lines[n-1]
+		out.Words = cause.LastWords(lines)
 		out.Clause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}
 	if n > 1 {

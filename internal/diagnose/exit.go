@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -53,6 +54,5 @@ func (q *inquiry) explainExits() {
 }
 
 func looksLikeError(line *event.Event) bool {
-	s := strings.ToLower(line.Text)
-	return strings.Contains(s, "err") || strings.Contains(s, "fail") || strings.Contains(s, "fatal")
+	return cause.LooksLikeError(line.Text)
 }

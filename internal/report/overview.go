@@ -140,6 +140,11 @@ func (r *Row) NeededFaults() point.Family {
 // CountEvidence returns how many seeds of a sweep, at most, have passed with the faults that the cause needs.
 func (r *Row) CountEvidence(s *Sweep) uint64 {
 	n := s.CountPassed(r.NeededFaults())
+	for kind, seeds := range r.Faults {
+		if seeds == r.Seeds && r.NeededFaults() != 0 { // another kind of its family may not expose the bug
+			n = min(n, s.Passing.Faults[kind])
+		}
+	}
 	if r.Cause == nil {
 		return n
 	}

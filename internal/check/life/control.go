@@ -14,14 +14,13 @@ type Exit struct {
 	replica string
 	status  int
 	words   cause.Symptom // of its last output
+
+	LastWords string // see [cause.LastWords]
 }
 
 func (p *Process) exit() Exit {
-	return Exit{p.replica, p.End.Code, cause.Symptom{Wording: cause.Gist(p.output.Line)}}
+	return Exit{p.replica, p.End.Code, cause.Symptom{Wording: cause.Gist(p.output.Line)}, p.output.Words}
 }
-
-// LastWords returns the gist of the last output.
-func (e Exit) LastWords() string { return e.words.Wording }
 
 // Like reports whether two exits differ at most in names and numbers.
 func (e Exit) Like(other Exit) bool {

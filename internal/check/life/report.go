@@ -120,6 +120,7 @@ func (r *report) history() string {
 // An Output is the end of what a host has written.
 type Output struct {
 	Line   string // that explains an exit, usually the last
+	Words  string // see [cause.LastWords]
 	Clause string // quotes that line, for a failure's message
 	Tail   string // the last few lines, if there are several
 }

@@ -138,7 +138,7 @@ func compareNights(now, old Cause) Match {
 		return Different
 	}
 	seen := old.Seen.at(old.Symptom)
-	otherFile := now.Requires != nil && old.Requires != nil && now.Requires.differsAt(old.Requires, fileFaults)
+	otherFile := now.Requires != nil && old.Requires != nil && now.Requires.damagesOtherFile(old.Requires)
 	switch {
 	case seen.explains(now.Wording) && !otherFile:
 		return Same

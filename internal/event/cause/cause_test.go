@@ -48,12 +48,26 @@ func TestCompareSubjectsOfFaults(t *testing.T) {
 		{"custom quota", "custom revoked key", Different, Different},
 		{"disk-error at /a.idx", "disk-error at /a.idx", Same, Same},
 		{"disk-error at /a.idx", "disk-error at /b.wal", Same, Unknown},
+		{"lost-data at /data/o.log", "lost-data at /data", Same, Same},
 		{"pause at a.go:get+*", "pause at a.go:put+*", Same, Same},
 	} {
 		a, b := requiring(c.a), requiring(c.b)
 		if Compare(a, b, Sweep) != c.sweep || Compare(a, b, Night) != c.night {
 			t.Errorf("%+v: got %d and %d", c, Compare(a, b, Sweep), Compare(a, b, Night))
 		}
+	}
+}
+
+func TestOneLineDamagesManyFiles(t *testing.T) {
+	at := func(line, file string) Cause {
+		faults := point.Needs{{Family: point.LostData, Point: file}}
+		return Cause{Requires: &Requirements{Faults: faults, Line: line}}
+	}
+	if got := Compare(at("a.go:7", "/pear"), at("a.go:7", "/plum"), Night); got != Same {
+		t.Errorf("one line: got %d", got)
+	}
+	if got := Compare(at("a.go:7", "/pear"), at("a.go:9", "/plum"), Night); got != Unknown {
+		t.Errorf("two lines: got %d", got)
 	}
 }
 

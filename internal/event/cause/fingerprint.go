@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // Fingerprint returns a text for the tools that can only test causes for equality. It is as close to the
@@ -21,7 +23,7 @@ func (c Cause) Fingerprint() string {
 	parts := []string{string(k.Kind), k.Place.File, k.Place.Function, k.Name, strings.Join(words, " ")}
 	if r := c.Requires; r != nil && len(r.Faults) > 0 && !r.Unproven {
 		parts = append(parts, fmt.Sprintf("faults %#x", r.Faults.Families().Broad()))
-		parts = append(parts, r.subjects().String())
+		parts = append(parts, strings.Join(r.pointsOf(fileFaults|point.CustomFaults), "; "))
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 }

@@ -75,26 +75,36 @@ func (r *Requirements) compare(s *Requirements, kind event.FailureKind) Match {
 // fileFaults have a file as their point.
 const fileFaults = point.DiskErrors | point.LostData
 
-// subjects returns the needs whose points are part of a bug: custom faults, and those of files.
-func (r *Requirements) subjects() point.Needs {
-	return slices.DeleteFunc(slices.Clone(r.Faults), func(n point.Need) bool {
-		return n.Point == "" || n.Family&(fileFaults|point.CustomFaults) == 0
-	})
+// damagesOtherFile reports whether two causes need faults of different files. One line may write many.
+func (r *Requirements) damagesOtherFile(s *Requirements) bool {
+	return !r.SharesLine(s) && r.differsAt(s, fileFaults)
 }
 
-// differsAt reports whether two causes have subjects among some families, but none in common.
+// differsAt reports whether two causes have points among some families, but none in common. A file and
+// its directory count as one point.
 func (r *Requirements) differsAt(s *Requirements, families point.Family) bool {
-	points := func(r *Requirements) (list []string) {
-		for _, n := range r.subjects() {
-			if n.Family&families != 0 {
-				list = append(list, n.Point)
-			}
+	own := r.pointsOf(families)
+	other := s.pointsOf(families)
+	for _, p := range own {
+		if slices.ContainsFunc(other, func(q string) bool { return isWithin(p, q) || isWithin(q, p) }) {
+			return false
 		}
-		return list
 	}
-	own, other := points(r), points(s)
-	shared := slices.ContainsFunc(own, func(p string) bool { return slices.Contains(other, p) })
-	return len(own) > 0 && len(other) > 0 && !shared
+	return len(own) > 0 && len(other) > 0
+}
+
+func (r *Requirements) pointsOf(families point.Family) []string {
+	var points []string
+	for _, n := range r.Faults {
+		if n.Family&families != 0 && n.Point != "" {
+			points = append(points, n.Point)
+		}
+	}
+	return points
+}
+
+func isWithin(file, directory string) bool {
+	return strings.HasPrefix(file+"/", strings.TrimSuffix(directory, "/")+"/")
 }
 
 // SharesLine reports whether two causes have a line, and the same one.

@@ -20,6 +20,9 @@ var (
 	// stack matches the heading of a stack, and each of its frames.
 	stack = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$|^.*\n\s+\S+\.(go|s):\d+( \+0x\w+)?$`)
 
+	// loggedError matches the only lines of a log that count.
+	loggedError = regexp.MustCompile(`^\s*\d[\d/:.+TZ -]+\s\[?(ERROR|FATAL|PANIC)\b`)
+
 	// An indented line may be prose if it starts with a word, and does not end as a line of code does.
 	// The context in a diff has both spaces and a tab.
 	indented = regexp.MustCompile(`^( +|\t+)\pL+([:\s].*[^,{(\[])?$`)
@@ -33,9 +36,7 @@ func statement(message string) []string {
 		return []string{message}
 	}
 	if a, ok := event.ParseAssertion(message); ok {
-		failed, _, _ := strings.Cut(a.Error, "\nDiff:\n")
-		failed = strings.Replace(failed, ":\n", ": ", 1) // as after "Received unexpected error"
-		message = strings.TrimSpace(a.Before) + " " + failed + "\n" + a.Remark
+		message = withoutLayout(a)
 	}
 	first, rest, _ := strings.Cut(message[:min(len(message), mostBytes)], "\n")
 	lines := []string{first}
@@ -55,11 +56,24 @@ func statement(message string) []string {
 	return lines
 }
 
+// withoutLayout returns the text of an assertion without its trace and its diff.
+func withoutLayout(a event.Assertion) string {
+	failed, _, _ := strings.Cut(a.Error, "\nDiff:\n")
+	if strings.HasSuffix(text.FirstLine(failed), ":") { // as in "Received unexpected error:"
+		failed = strings.Replace(failed, "\n", " ", 1)
+	}
+	message := strings.TrimSpace(a.Before) + " " + failed
+	if a.Remark != "" {
+		message += "\nMessages: " + a.Remark
+	}
+	return message
+}
+
 // isViolation reports whether a line names a guarantee, as those of oracles do.
 func isViolation(line string) bool { return strings.Contains(line, " violated: ") }
 
 func isProse(line string) bool {
-	if sentence.MatchString(line) {
+	if sentence.MatchString(line) || loggedError.MatchString(line) {
 		return true
 	}
 	if !indented.MatchString(line) {
@@ -72,7 +86,7 @@ func isProse(line string) bool {
 
 // statementOf returns the statement of a failure without its source line.
 func statementOf(f *event.Failure) []string {
-	lines := statement(cmp.Or(f.Brief, f.Message))
+	lines := statement(tally.ReplaceAllString(cmp.Or(f.Brief, f.Message), ""))
 	lines[0] = strings.TrimPrefix(lines[0], f.Place.String()+": ")
 	return lines
 }

@@ -24,6 +24,26 @@ func TestSummaryAndGistOfAssertion(t *testing.T) {
 	}
 }
 
+func TestSummaryOfAssertionWithDumps(t *testing.T) {
+	message := assertion("elements differ\n\nlistA:\n([]int) (len=1) {\n (int) 1\n}") + "\tMessages:   \tvoters"
+	if got, want := strings.TrimSpace(Summary(message)), "elements differ; listA: Messages: voters"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLastWords(t *testing.T) {
+	for output, want := range map[string]string{
+		"":                                  "",
+		"worker started\nlease was lost":    "lease was lost",
+		"error: disk is bad\nshutting down": "error disk bad shutting down",
+		"lease was lost\ngoroutine 7 [running]:\nlog.Fatalf()\n\t/m/a.go:1 +0x58": "lease was lost",
+	} {
+		if got := LastWords(strings.Split(output, "\n")); got != want {
+			t.Errorf("%q: got %q, want %q", output, got, want)
+		}
+	}
+}
+
 func TestCauseOfMessages(t *testing.T) {
 	cause := func(message string) Symptom {
 		place := event.Frame{File: "/x_test.go", Line: 3}
@@ -72,6 +92,7 @@ func TestCauseOfMessages(t *testing.T) {
 		{"durability violated: k1 is lost", "durability violated: k1 is lost\norder violated: it came twice", false},
 		{"it fails\nmain.get()\n\t/m/a.go:1\ncaused by: bad token", "it fails\nmain.get()\n\t/m/a.go:1\ncaused by: no such tenant", false},
 		{strings.Repeat("node 1 is behind\n", 40), strings.Repeat("node 1 is behind\n", 40) + "there are two leaders", false},
+		{"log:\n2026/01/01 00:00:01 ERROR the gauge is off", "log:\n2026/01/01 00:00:01 ERROR no payment came in", false},
 		{"audit failed:\nthe gauge is off", "audit failed:\na payment has been lost", false},
 		{"audit failed\n  the gauge is off", "audit failed\n  a payment has been lost", false},
 		{"1 error occurred:\n\t* gauge 1 is off\n", "1 error occurred:\n\t* order-7 was charged twice\n", false},

@@ -145,6 +145,10 @@ func TestGoneNeedsSeedsWithItsFaults(t *testing.T) {
 	quota.Cause = &cause.Requirements{Faults: point.Needs{{Family: point.CustomFaults, Point: "quota"}}}
 	alwaysPaused := requiring(point.Crashes, row(10, "lost"))
 	alwaysPaused.Common = point.Crashes | point.Pauses
+	fullDisks := requiring(point.DiskErrors, row(10, "lost"))
+	fullDisks.Faults = map[string]uint64{"full disks": fullDisks.Seeds}
+	eitherKind := requiring(point.DiskErrors, row(10, "lost"))
+	eitherKind.Faults = map[string]uint64{"full disks": eitherKind.Seeds / 2}
 	for name, c := range map[string]struct {
 		old     *report.Row
 		avoided point.Needs
@@ -155,6 +159,8 @@ func TestGoneNeedsSeedsWithItsFaults(t *testing.T) {
 		"without that of its seeds":    {undiagnosed, nil, report.Unseen},
 		"with another custom fault":    {quota, nil, report.Unseen},
 		"without one of all its seeds": {alwaysPaused, nil, report.Unseen},
+		"without their kind":           {fullDisks, nil, report.Unseen},
+		"without the kind of some":     {eitherKind, nil, report.Gone},
 		"avoiding its point":           {atIndex, point.Needs{index}, report.Unseen},
 		"avoiding another point":       {atIndex, point.Needs{{Family: point.DiskErrors, Point: "/log"}}, report.Gone},
 		"avoiding as much as before":   {despiteAvoiding, point.Needs{index}, report.Gone},
@@ -171,7 +177,7 @@ func TestGoneNeedsSeedsWithItsFaults(t *testing.T) {
 func TestKeysOfARareBugAreLearned(t *testing.T) {
 	o := new(report.Overview)
 	for i, name := range []string{"ann", "bob", "eve", "joe", "max"} {
-		r := row(10, name+" is absent")
+		r := row(10, name+" is absent"+strings.Repeat(" (2 are missing in all)", i%2))
 		r.Seeds = 1
 		if o = night(t, o, 1, 1000, r); r.IsNew() != (i < 3) {
 			t.Fatalf("%s: got\n%s", name, o.Text())
