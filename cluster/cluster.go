@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/generation"
 )
 
 // A Cluster is a service on several hosts, with a host named "client" for its clients.
@@ -22,7 +21,7 @@ type Cluster[C any] struct {
 	profile profile
 	disks   diskLosses[C]
 
-	// former is set without [generation.FurtherChecks]. Such a run must not gain calls or faults.
+	// former is set for a saved failure of version 11 or older, whose run must not gain calls or faults.
 	former bool
 
 	declared atomic.Pointer[[]*member[C]] // including former members; replaced as a whole
@@ -91,7 +90,7 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	}
 	c.current.Store(&members)
 	c.client = w.Host("client")
-	c.former = !members[0].simulator().Generation().Has(generation.FurtherChecks)
+	c.former = members[0].isFormer()
 	c.profile.unaided = profile.unaided && !c.former
 	c.profile.lingers = profile.lingers && !c.former
 	if profile.dense && spec.leavesTimes() && !c.former {

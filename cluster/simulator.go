@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
@@ -39,3 +40,6 @@ func (c *Cluster[C]) noteTraffic(t, limit traffic) {
 		MaxPackets: limit.packets, MaxBursts: limit.bursts,
 	})
 }
+
+// isFormer reports whether the run is of a generation without [generation.FurtherChecks].
+func (m *member[C]) isFormer() bool { return !m.simulator().Generation().Has(generation.FurtherChecks) }
