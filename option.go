@@ -34,6 +34,9 @@ type config struct {
 	noQuirks   bool
 
 	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
+
+	// Deprecated: These fields have never had an effect here. They stay because Option exposes them.
+	FormerNumbers, FormerChaos, Tidy bool
 }
 
 // Seeds sets how many seeds run, from 1 on, when none are asked for by
