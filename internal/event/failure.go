@@ -74,8 +74,9 @@ type Failure struct {
 	Check string `json:"check,omitempty"`
 	// Brief, if set, identifies the failure in place of Message, which then quotes further values.
 	Brief string `json:"brief,omitempty"`
-	// AfterExit, if the failure is an outage, has the last words of a process that has failed by itself.
-	AfterExit string `json:"afterExit,omitempty"`
+	// If the failure is an outage, these describe a process that has failed by itself.
+	AfterExit  string `json:"afterExit,omitempty"` // its last words
+	ExitStatus int    `json:"exitStatus,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
 	Former string `json:"-"`
 	// Displaced is the later failure of the run that an earlier release listed first, or nil.

@@ -12,19 +12,19 @@ import (
 // An Exit is a way in which a program fails.
 type Exit struct {
 	replica string
-	status  int
 	words   cause.Symptom // of its last output
 
+	Status    int
 	LastWords string // see [cause.LastWords]
 }
 
 func (p *Process) exit() Exit {
-	return Exit{p.replica, p.End.Code, cause.Symptom{Wording: cause.Gist(p.output.Line)}, p.output.Words}
+	return Exit{p.replica, cause.Symptom{Wording: cause.Gist(p.output.Line)}, p.End.Code, p.output.Words}
 }
 
 // Like reports whether two exits differ at most in names and numbers.
 func (e Exit) Like(other Exit) bool {
-	return e.replica == other.replica && e.status == other.status && e.words.Like(other.words)
+	return e.replica == other.replica && e.Status == other.Status && e.words.Like(other.words)
 }
 
 // Excuses change which exits a fault excuses, after a control has shown more.

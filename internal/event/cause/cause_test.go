@@ -71,6 +71,19 @@ func TestOneLineDamagesManyFiles(t *testing.T) {
 	}
 }
 
+func TestAnotherExitStatusIsNew(t *testing.T) {
+	outage := func(status int) Cause {
+		f := event.Failure{Kind: event.FailedCheck, Message: "get: connection refused", ExitStatus: status}
+		return Cause{Symptom: Of(&f)}
+	}
+	if got := Compare(outage(3), outage(3), Night); got != Same {
+		t.Errorf("the same status: got %d", got)
+	}
+	if got := Compare(outage(4), outage(3), Night); got == Same {
+		t.Error("another status has the same cause")
+	}
+}
+
 func TestCompareNights(t *testing.T) {
 	absent := []string{"ann is absent", "bob is absent", "eve is absent"}
 	logs := []string{"it fails\nthe leader changed", "it fails\ncompaction is done", "it fails\nno peer responds at all"}

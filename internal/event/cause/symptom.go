@@ -64,7 +64,11 @@ func symptomOf(f *event.Failure) Symptom {
 	if f.AfterExit != "" {
 		lines = append(lines, f.AfterExit)
 	}
-	return Symptom{event.Key{Kind: f.Kind, Place: f.Place, Name: name}, wordingOf(lines)}
+	words := wordingOf(lines)
+	if f.ExitStatus != 0 {
+		words = fmt.Sprintf("status=%d %s", f.ExitStatus, words)
+	}
+	return Symptom{event.Key{Kind: f.Kind, Place: f.Place, Name: name}, words}
 }
 
 var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)

@@ -134,6 +134,7 @@ func noteExit(o *trial.Outcome) {
 	for i := range o.Failures {
 		if f := &o.Failures[i]; cause.IsOutage(f) {
 			f.AfterExit = o.Exits.Unprovoked[0].LastWords
+			f.ExitStatus = o.Exits.Unprovoked[0].Status
 		}
 	}
 }
