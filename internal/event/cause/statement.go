@@ -47,8 +47,11 @@ func statement(message string) []string {
 		counts := isProse(line) || counted.MatchString(line) && !afterListing
 		afterListing = !counts && line != ""
 		isEvidence := isViolation(lines[len(lines)-1]) && !isViolation(line)
+		if !counts || isEvidence {
+			continue
+		}
 		words := withoutPlaceholders(wording(line))
-		if counts && !isEvidence && !slices.Contains(seen, words) && len(lines) < mostLines {
+		if !slices.Contains(seen, words) && len(lines) < mostLines {
 			lines = append(lines, strings.TrimLeft(line, " \t*-"))
 			seen = append(seen, words)
 		}
@@ -79,9 +82,9 @@ func isProse(line string) bool {
 	if !indented.MatchString(line) {
 		return false
 	}
-	words := strings.Fields(wording(line))
-	values := strings.Count(wording(line), value)
-	return len(words)-values > values
+	words := wording(line)
+	values := strings.Count(words, value)
+	return len(strings.Fields(words))-values > values
 }
 
 // statementOf returns the statement of a failure without its source line.
