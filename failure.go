@@ -102,6 +102,7 @@ func (s *status) keepAt(index int, f event.Failure) {
 	f.ReplicaOf = w.hosts.firstReplica(f.Host)
 	f.Grade = gradeOf(f)
 	f.InOperation = inOperation()
+	f.Reporter = sched.CurrentGoroutine()
 	if !w.out.IsKnown(f) {
 		w.checker.Failing(f)
 		if !s.failed && !s.ended.Load() {

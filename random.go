@@ -13,6 +13,12 @@ import (
 type randomness struct {
 	shared  *rand.Rand            // from which each goroutine draws its own
 	streams map[string]*rand.Rand // by name
+	inputs  *inputs               // nil unless the run records or replaces draws
+}
+
+func (r *randomness) init(w *World) {
+	r.inputs = newInputs(w)
+	r.shared = r.inputs.watch(rand.New(w.sw.Workload("work"))) //nolint:gosec // it follows from the seed
 }
 
 // Rand returns the random numbers of the test's own workload. They follow from
@@ -33,6 +39,7 @@ func (w *World) Stream(name string) *rand.Rand {
 	r := w.random.streams[name]
 	if r == nil {
 		r = simrand.FromStream(w.sw.Stream("test " + name)) // none of the simulator's own
+		r = w.random.inputs.watch(r)
 		if w.random.streams == nil {
 			w.random.streams = map[string]*rand.Rand{}
 		}

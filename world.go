@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -93,7 +92,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	w.supervisor.Excuses = how.Terms.Excuses
 	w.watchExcuses()
 	w.sys.init(w)
-	w.random.shared = rand.New(w.sw.Workload("work"))
+	w.random.init(w)
 	hook.Of(w.sw).Quirks = !c.noQuirks
 	if c.gc {
 		w.sw.CollectGarbage()

@@ -379,6 +379,9 @@ func (p *Plan) MarshalText() ([]byte, error) {
 	if end := hook.Of(p).LoadEnd; end > 0 {
 		fmt.Fprintf(&b, "keep %v %#x %d 0x0 0 # %s\n", ChooseOther, loadSubject.Key(), end.Milliseconds(), loadSubject)
 	}
+	for _, in := range hook.Of(p).Inputs {
+		fmt.Fprintf(&b, inputFormat+"\n", in.Key, in.Value, in.Bound)
+	}
 	if p.ByMark {
 		b.WriteString("by mark\n")
 	}
@@ -440,6 +443,12 @@ func (p *Plan) UnmarshalText(data []byte) error {
 				return fmt.Errorf("line %d: %w", i+1, err)
 			}
 			p.Deviations = append(p.Deviations, d)
+		case f[0] == "draw":
+			in, err := parseInput(f)
+			if err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+			hook.Of(p).Inputs = append(hook.Of(p).Inputs, in)
 		case f[0] == "calm" && len(f) == 3:
 			n, err := numbers(f[1:])
 			if err != nil {

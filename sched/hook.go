@@ -78,6 +78,7 @@ type (
 	}]
 	planHooks = hook.Private[struct {
 		LoadEnd time.Duration // if not 0, when Chaos and the clients end; in whole milliseconds
+		Inputs  []hook.Input  // that replace those of the seed
 	}]
 
 	machineHooks = hook.Private[struct {

@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/sched"
 )
 
 // requirements returns what the minimized run has in common with others of its bug, or nil if it still has
@@ -22,6 +23,9 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	}
 	c := new(cause.Requirements)
 	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
+	if q.drawn() {                                        // the faults only keep the program's draws in place
+		injected = 0
+	}
 	families := injected | scriptedFamilies(d.Evidence)
 	for _, v := range d.Evidence {
 		if v.Topic == report.LostData && (v.Proof == report.Required || !d.Complete) {
@@ -54,9 +58,20 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	}
 	addDisturbances(c, d.Evidence)
 	tested := d.Complete || d.Leads && d.Evidence[0].Proof == report.Required
-	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested)
+	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested || !q.showsFaults(d))
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
+}
+
+// showsFaults reports whether reruns have shown that the failure needs each of its faults of Chaos.
+func (q *inquiry) showsFaults(d *report.Diagnosis) bool {
+	return !slices.ContainsFunc(q.needs, func(n need) bool {
+		if n.choice != sched.ChooseFault || n.proof == report.Required || n.decisive {
+			return false
+		}
+		fault := q.run.Effects[n.decisions[0]]
+		return !slices.ContainsFunc(d.Evidence, func(v report.Evidence) bool { return isDecisive(&v) && slices.Contains(v.Events, fault) })
+	})
 }
 
 // withCustomFaults adds a need for each name among the run's custom faults. Scripted ones have no name.

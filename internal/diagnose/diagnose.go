@@ -96,6 +96,8 @@ type inquiry struct {
 	recovered map[string]bool // see findRecovered
 	chatter   map[route]bool
 	needs     []need // see testDecisions
+	inputs    shrink.Inputs
+	unaided   bool // it needs none of the faults that the test injects itself
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Input   // the nearest run that passes, or nil
@@ -134,6 +136,7 @@ func Diagnose(c Case) (*Result, error) {
 		Patience: patience, Spin: c.spinLimit(), Suspects: c.Suspects, Frugal: c.Budget.Tight,
 		Slow: c.isSlow(), Provisional: c.Budget.Turn == Provisional,
 		Target: first.Summary(), Start: shrink.Variant{Plan: *c.Plan, Scenario: c.Scenario},
+		Draws: first.InputsToFailure(),
 	})
 
 	// This has no limit, since it takes few runs, and decides whether a hunt fails.
@@ -166,7 +169,8 @@ func Diagnose(c Case) (*Result, error) {
 	brief := q.limit(1, 0)
 	brief.CPU = q.search.CPU() + time.Second // it takes hundreds of runs, and says least
 	q.search.Allow(brief)
-	if !q.search.Options().Slow || !q.Budget.Tight {
+	affordable := !q.search.Options().Slow || !q.Budget.Tight
+	if affordable && d.Topic() != report.Input {
 		d.Inevitable = q.inevitable()
 	}
 	return q.result(d), nil
@@ -216,7 +220,7 @@ func (q *inquiry) recordMinimized() error {
 			return NotReproduced(q.search.Options().Target.Key.Kind)
 		}
 	}
-	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
+	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true, Inputs: len(q.inputs.Keys) > 0}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {
 		return NotReproduced(q.search.Options().Target.Key.Kind)
@@ -241,11 +245,15 @@ func (q *inquiry) examine(run *event.Run, failure event.Failure) {
 
 // insert adds an event to the minimized run, before the failure, and returns it.
 func (q *inquiry) insert(e *event.Event) *event.Event {
-	if !slices.Contains(q.past, e) {
-		i := slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check })
-		q.run.Events = slices.Insert(q.run.Events, i, e)
-		q.past = q.run.Events[:len(q.past)+1]
+	if slices.Contains(q.past, e) {
+		return e
 	}
+	return q.insertAt(slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check }), e)
+}
+
+func (q *inquiry) insertAt(i int, e *event.Event) *event.Event {
+	q.run.Events = slices.Insert(q.run.Events, i, e)
+	q.past = q.run.Events[:len(q.past)+1]
 	return e
 }
 

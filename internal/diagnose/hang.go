@@ -239,7 +239,7 @@ func (q *inquiry) blocked(e *event.Event, state string) string {
 		holder := fmt.Sprintf("goroutine %d of %s", u.Go, cmp.Or(u.Host, "the test"))
 		if u.Go == e.Go {
 			holder = "the same goroutine"
-		} else if op := firstOf(filter(q.run.Operations, func(op *event.Event) bool { return op.Go == u.Go })); op != nil {
+		} else if op := q.operationOf(u.Go); op != nil {
 			holder += fmt.Sprintf(", which ran the operation %q,", op.Text)
 		}
 		fmt.Fprintf(b, "; %s acquired the lock", holder)

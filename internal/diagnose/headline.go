@@ -3,6 +3,7 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -13,6 +14,8 @@ import (
 // headline summarizes a diagnosis. CI reports show nothing else, so it has to stand alone.
 func (q *inquiry) headline(d *report.Diagnosis) string {
 	switch {
+	case d.Leads && d.Evidence[0].Topic == report.Input:
+		return lead(&d.Evidence[0], failsGiven) + q.stuck()
 	case d.Leads && d.Evidence[0].Proof == report.Observed && !d.Complete:
 		return lead(&d.Evidence[0], failsBecause) + " Time ran out before reruns could confirm that."
 	case d.Leads && d.Evidence[0].Proof == report.Required && q.doubtsFaults():
@@ -56,7 +59,8 @@ func lead(v *report.Evidence, opening string) string {
 // stuck returns a sentence about the goroutine that hangs, if other evidence leads.
 func (q *inquiry) stuck() string {
 	for _, v := range q.evidence[1:] {
-		if (v.Topic == report.Deadlock || v.Topic == report.Blocked) && !v.Vague {
+		isStuck := v.Topic == report.Deadlock || v.Topic == report.Blocked && !q.mayBeUnrelated(&v)
+		if isStuck && !v.Vague {
 			return " A goroutine is left blocked" + blockedIn(v.Events[0].Blocked) + "."
 		}
 	}
@@ -128,6 +132,18 @@ func (q *inquiry) onlyCandidate(v *report.Evidence) bool {
 // noBetterCause accepts specific evidence without a proof, unless a search might still find more.
 func (q *inquiry) noBetterCause(v *report.Evidence) bool {
 	return !v.Vague && (v.Proof == report.Required || !q.search.Expired()) || q.proven(v)
+}
+
+// holdsUpFailure is like noBetterCause, for a blocked goroutine.
+func (q *inquiry) holdsUpFailure(v *report.Evidence) bool {
+	return q.noBetterCause(v) && !q.mayBeUnrelated(v)
+}
+
+// mayBeUnrelated reports whether nothing but their time links some blocked goroutines to a failure that
+// has no fault. A check that waits for a result fails just as well if that result is wrong.
+func (q *inquiry) mayBeUnrelated(v *report.Evidence) bool {
+	isAwaited := func(e *event.Event) bool { return e.Go == q.failure.Goroutine || e.Blocked != nil && e.Blocked.Task }
+	return q.faultFree() && q.failure.Kind != event.Hang && !slices.ContainsFunc(v.Events, isAwaited)
 }
 
 // withoutFault accepts specific evidence if a complete search has left no fault to blame.

@@ -90,6 +90,10 @@ func (q *inquiry) needOf(fault *event.Event) need {
 
 // explainInjections adds evidence about kills and about the test's scripted faults.
 func (q *inquiry) explainInjections() {
+	q.unaided = len(q.run.Injections) > 0 && q.search.NeedsNoInjection()
+	if q.unaided {
+		return
+	}
 	required := q.testInjections(len(q.run.Injections))
 	numbers, needless := q.unproven(cmp.Or(required...))
 	numbers = append(numbers, required...)

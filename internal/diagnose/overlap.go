@@ -14,10 +14,11 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// faultFree reports whether the minimized run has no fault, drawn or scripted.
+// faultFree reports whether the minimized run has no fault, apart from scripted ones that are known to be
+// needless.
 func (q *inquiry) faultFree() bool {
-	return q.search.Faults() == 0 && q.search.Steps() == nil &&
-		!slices.ContainsFunc(q.run.Injections, func(in *event.Injection) bool { return !isSetting(in.Fault) })
+	isScripted := slices.ContainsFunc(q.run.Injections, func(in *event.Injection) bool { return !isSetting(in.Fault) })
+	return q.search.Faults() == 0 && q.search.Steps() == nil && (!isScripted || q.unaided)
 }
 
 // explainOverlap adds operations of Host.Clients that ran at the same time, for a failure without a

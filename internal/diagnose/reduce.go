@@ -25,7 +25,7 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 		if patience > 0 {
 			in.SpinLimit = c.spinLimit()
 		}
-		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true}})
+		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true, Inputs: true}})
 		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
 		mayDiffer := o.Hurried || c.Failed.RanAway()
 		if same || mayDiffer && original.Fails(o.Summary()) {
@@ -107,6 +107,7 @@ func (q *inquiry) minimize() {
 		}
 		s.Refine()
 	}
+	q.reduceInputs()
 	affordsDraws := !q.search.Options().Slow || s.Faults() == 0 && !q.Budget.Tight
 	if !hunted && affordsDraws {
 		q.explainDraws()

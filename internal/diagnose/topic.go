@@ -41,6 +41,7 @@ const (
 	provenError                        // of a disk, or a custom fault; a later restart only exposes its damage
 	provenEffect                       // a fault, with the operation that it broke
 	provenDraw                         // a map's order or a random number, in a run that needs no random fault
+	provenInput                        // of the test, in a run without faults
 	concurrency                        // of the few operations that a run without faults needs
 	provenFault                        // whose effect is unknown
 	lockCycle                          // it cannot have been harmless
@@ -55,11 +56,15 @@ const (
 	sideEffect                         // of a fault, with no known link to the failure
 	suspect                            // any other unproven fault
 	background                         // it is likely to be there in a passing run too
+	precondition                       // an input that a failure needs beside its faults
 	workload                           // every failure needs some
 )
 
 // The strengths that most faults have.
 var asCause, asSuspect = strengths{provenEffect, provenFault}, strengths{suspect, suspect}
+
+// An input is vague beside a fault.
+var asInput = strengths{provenInput, precondition}
 
 // A detail selects the line of details that a headline includes.
 type detail int
@@ -76,6 +81,7 @@ const (
 	failsAfter    = "It fails after "
 	failsWhile    = "It fails while "
 	beforeFailure = "Before the failure, "
+	failsGiven    = "It fails without any random fault, when "
 	failsUnaided  = "It fails without any random fault, after "
 )
 
@@ -139,6 +145,10 @@ var topics = []topic{
 		required: strengths{provenDraw, provenDraw}, observed: asSuspect, leads: specific, opening: failsAfter,
 	},
 	{
+		name: report.Input, find: []search{(*inquiry).explainInputs},
+		required: asInput, observed: asInput, leads: specific, opening: failsGiven,
+	},
+	{
 		name: report.Exit, find: []search{(*inquiry).explainExits},
 		observed: strengths{errorExit, errorExit}, leads: (*inquiry).noBetterCause, opening: failsAfter, quotes: lastDetail,
 	},
@@ -156,7 +166,7 @@ var topics = []topic{
 	},
 	{
 		name: report.Blocked, find: []search{(*inquiry).explainHang},
-		observed: strengths{stuckGoroutine, background}, leads: (*inquiry).noBetterCause, opening: failsWhile,
+		observed: strengths{stuckGoroutine, background}, leads: (*inquiry).holdsUpFailure, opening: failsWhile,
 	},
 	{
 		name:     report.Deadlock,

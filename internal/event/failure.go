@@ -61,6 +61,8 @@ type Failure struct {
 	Grade Grade `json:"-"`
 	// InOperation reports that it has happened on the goroutine of an operation.
 	InOperation bool `json:"-"`
+	// Reporter is the number of the goroutine that has reported it, or 0.
+	Reporter uint32 `json:"-"`
 
 	// Logged counts the earlier calls of t.Error and the like. It orders the failures of one instant.
 	Logged int `json:"-"`

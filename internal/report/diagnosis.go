@@ -100,6 +100,7 @@ const (
 	Clock    Topic = "clock" // the time at which a hunted test runs
 	MapOrder Topic = "map order"
 	Random   Topic = "random" // a number that the program drew, or the seed of its generator
+	Input    Topic = "input"  // a number that the test drew
 	Quirk    Topic = "quirk"  // of Linux or Go, such as the order of a directory
 	Timing   Topic = "timing"
 	Database Topic = "database"
@@ -214,8 +215,9 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 	}
 	omitted := 0
 	for i, e := range d.Evidence {
-		// No other fact shows what a program asked of its database, or what a power loss undid.
-		essential := e.Topic == Database || e.Topic == LostData && len(lines) < 3*n
+		// No other fact shows the test's inputs, what a program asked of its database, or what a power
+		// loss undid.
+		essential := e.Topic == Input || e.Topic == Database || e.Topic == LostData && len(lines) < 3*n
 		inMiddle := 1 < i && i < len(d.Evidence)-1
 		full := omitted > 0 || inMiddle && len(lines) >= n
 		if full && !essential {

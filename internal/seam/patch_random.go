@@ -53,9 +53,10 @@ func draws(file string) Patch {
 	}}
 }
 
-// seedPatches let a diagnosis replace the seed of a generator, which may come from the clock.
+// seedPatches let a diagnosis replace the seed of a generator, which may come from the clock, and a
+// test's choice among n.
 func seedPatches() []Patch {
-	seeds := feature{"a diagnosis cannot name the seed of a random generator", []string{"math/rand/dst.go", "math/rand/v2/dst.go"}}
+	seeds := feature{"a diagnosis cannot name the seed of a random generator, or a test's choices", []string{"math/rand/dst.go", "math/rand/v2/dst.go"}}
 	return seeds.of([]Patch{
 		{File: "math/rand/rng.go", Edits: []Edit{
 			{In: "func (rng *rngSource) Seed(", Find: "\trng.tap = 0\n", Replace: "\tseed = int64(dstSeeded(uint64(seed)))\n$0"},
@@ -64,6 +65,9 @@ func seedPatches() []Patch {
 			{In: "func NewPCG(", Find: "PCG{seed1, seed2}", Replace: "PCG{dstSeeded(seed1), dstSeeded(seed2)}"},
 			{In: "func (p *PCG) Seed(", Find: "= seed1", Replace: "= dstSeeded(seed1)"},
 			{In: "func (p *PCG) Seed(", Find: "= seed2", Replace: "= dstSeeded(seed2)"},
+		}},
+		{File: "math/rand/v2/rand.go", Edits: []Edit{
+			{In: "func (r *Rand) uint64n(", Find: "\tif is32bit &&", Replace: "\tif c, ok := r.src.(dstChooser); ok {\n\t\treturn c.DstChoose(n)\n\t}\n$0"},
 		}},
 		{File: "math/rand/v2/chacha8.go", Edits: []Edit{
 			{Find: "c.state.Init(seed)", Replace: "c.state.Init(dstSeededBytes(seed))", Count: 2},

@@ -15,7 +15,12 @@ type pass struct {
 }
 
 // passes lists the passes in their order. Those that can remove most come first.
-var passes = slices.Concat(coarsePasses, finePasses, scriptPasses)
+var passes = slices.Concat(heldPasses, coarsePasses, finePasses, scriptPasses)
+
+// A failure that needs only the test's draws loses all its faults at once.
+var heldPasses = []pass{
+	{"hold", hasChaos, func(s *Search) { s.removeFaults(nil) }},
+}
 
 // A slow run gets few reruns, so it first loses faults of Chaos, and then whole groups of decisions.
 var coarsePasses = []pass{
@@ -51,6 +56,8 @@ var scriptPasses = []pass{
 }
 
 func always(*Search) bool { return true }
+
+func hasChaos(s *Search) bool { return s.ChaosFaults() > 0 }
 
 func isSlow(s *Search) bool { return s.opts.Slow }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -17,6 +18,7 @@ type Options struct {
 	Rerunner trial.Rerunner
 	Target   trial.Summary            // of the run that failed
 	Start    Variant                  // that it has followed
+	Draws    []draw.Draw              // that the test has made in it
 	Slow     bool                     // there is time for few reruns
 	Frugal   bool                     // other diagnoses need the time more than a slow run needs fewer operations
 	Extent   trial.Extent             // of the reruns that Run makes
@@ -55,6 +57,9 @@ type Search struct {
 	adopted  []Variant // in their order
 	tallies  []tally
 	current  tally // of the pass that is running
+
+	knownDraws []draw.Draw // see draws
+	drawsKey   uint64      // of their run
 
 	earlierRuns int // see AllRuns
 }

@@ -29,13 +29,14 @@ func retimed(p sched.Plan, n uint64) sched.Plan {
 	return withAll(p, sched.ChooseTime)
 }
 
-// RemoveShifter looks for a fault of Chaos without which the run fails under another timing. It adopts
-// that run, and reports whether there is one. The faults share the attempts.
+// RemoveShifter looks for a fault of Chaos without which the run fails with the same draws, perhaps under
+// another timing. It adopts that run, and reports whether there is one. The faults share the attempts.
 func (s *Search) RemoveShifter() (found bool) {
 	faults := Of(sched.ChooseFault, s.made)
 	s.countAs("timings", func() {
 		for i := 0; i < len(faults) && !found; i++ {
-			without := Only(s.plan, sched.ChooseFault, slices.Delete(slices.Clone(faults), i, i+1))
+			var without sched.Plan
+			without, found = s.removeFaults(slices.Delete(slices.Clone(faults), i, i+1))
 			attempts := max(s.timings()/uint64(len(faults)), 2)
 			for n := uint64(1); n <= attempts && !found; n++ {
 				found = s.tryScenario(retimed(without, n), s.scenario.Taken(&without))

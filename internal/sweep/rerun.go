@@ -48,6 +48,7 @@ func (r *Rerunner) job(req trial.Input) []byte {
 	job := Job{Seed: r.failed.Seed(), Rerun: &req, Plan: (*planFields)(req.Plan)}
 	if req.Plan != nil {
 		job.LoadEnd = hook.Of(req.Plan).LoadEnd
+		job.Inputs = hook.Of(req.Plan).Inputs
 	}
 	return job.encode()
 }

@@ -32,6 +32,7 @@ type Job struct {
 	Rerun   *trial.Input  `json:",omitzero"` // nil for a seed's first run
 	Plan    *planFields   `json:",omitzero"` // carries Rerun.Plan
 	LoadEnd time.Duration `json:",omitzero"` // of that plan
+	Inputs  []hook.Input  `json:",omitzero"` // likewise
 	Until   int64         `json:",omitzero"` // that of the sweep, in Unix milliseconds
 }
 
@@ -87,8 +88,9 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 		if j.Rerun != nil {
 			j.Rerun.Plan = (*sched.Plan)(j.Plan)
 		}
-		if j.LoadEnd > 0 {
+		if j.Plan != nil {
 			hook.Of(j.Rerun.Plan).LoadEnd = j.LoadEnd
+			hook.Of(j.Rerun.Plan).Inputs = j.Inputs
 		}
 		r, announcement := run(j)
 		if announcement != "" {

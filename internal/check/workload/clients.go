@@ -67,6 +67,8 @@ type Clients struct {
 	lastID    int        // the highest so far
 	abandoned []*attempt // that a client has given up on
 	checked   bool       // see checkRecovery
+
+	asIfFaulted bool // see [trial.Input.ListsLoadAfterFaults]
 }
 
 // An operation is an Op with its results, which are used in kernel context.

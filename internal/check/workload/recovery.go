@@ -36,7 +36,9 @@ func (c *Clients) checkRecovery() {
 		return
 	}
 	sched.Enter()
-	underLoad := w.terms.AllBatches || w.faulted() && w.healed() && c.keeps("the load after the faults of workload")
+	c.asIfFaulted = w.faults == 0 && !w.terms.FaultFree && w.request.ListsLoadAfterFaults(c.number)
+	isDue := w.faulted() || c.asIfFaulted
+	underLoad := w.terms.AllBatches || isDue && w.healed() && c.keeps(trial.LoadAfterFaults)
 	w.facts.Loaded = trial.Period{From: w.sw.Elapsed(), To: forever}
 	sched.Leave()
 	spared := underLoad && !w.terms.AllBatches && !w.affords(loadAfterFaults)

@@ -35,7 +35,7 @@ func (c *Clients) batchRounds(first bool) int {
 	sched.Enter()
 	defer sched.Leave()
 	calls := laterCalls
-	if first && c.badTurns == 0 {
+	if first && c.badTurns == 0 && !c.asIfFaulted {
 		return 1
 	} else if first {
 		calls = firstCalls

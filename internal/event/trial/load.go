@@ -2,6 +2,7 @@ package trial
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -26,4 +27,20 @@ func (in *Input) LoadEnd(now time.Duration) time.Duration {
 		return never
 	}
 	return hook.Of(in.Plan).LoadEnd
+}
+
+// LoadAfterFaults is the subject of the operation with which a workload checks its recovery. Its
+// decisions have the number of the workload.
+const LoadAfterFaults sched.Thing = "the load after the faults of workload"
+
+// IsLoadAfterFaults reports whether a decision is about that operation.
+func IsLoadAfterFaults(d sched.Decision) bool {
+	return d.Choice == sched.ChooseOperation && d.Key == LoadAfterFaults.Key()
+}
+
+// ListsLoadAfterFaults reports whether the plan lists that operation for a workload, which then has it
+// even without faults. Otherwise a fault would be blamed for any bug that needs the further calls.
+func (in *Input) ListsLoadAfterFaults(workload uint64) bool {
+	isListed := func(d sched.Decision) bool { return IsLoadAfterFaults(d) && d.Nth == workload }
+	return in.Plan != nil && slices.ContainsFunc(in.Plan.Keep, isListed)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -32,6 +33,9 @@ type Request struct {
 	Input
 	Record
 	Hooks
+
+	// Deal, if set, is called before each world of a run that records its inputs, and returns their dealer.
+	Deal func() draw.Dealer
 }
 
 // A Record says what to record or show of a run. None of it changes the run.
@@ -39,6 +43,7 @@ type Record struct {
 	Live      bool // print the log as it is written
 	Trace     bool // record steps
 	Decisions bool // record random decisions
+	Inputs    bool // record the test's draws
 	Events    bool // record events
 	Packets   bool // capture packets
 	Points    bool // tally fault points, with their source lines, and errors
@@ -121,7 +126,8 @@ type Outcome struct {
 	*sched.World // its seed, steps, fingerprint, trace and decisions
 
 	Journal  journal.Journal
-	Events   *event.Run // if requested
+	Events   *event.Run  // if requested
+	Inputs   []draw.Draw // likewise
 	Failures []event.Failure
 	Omitted  int       // failures beyond maxFailures
 	causes   cause.Set // of Failures, once they have reached that number

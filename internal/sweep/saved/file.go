@@ -41,11 +41,13 @@ import (
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
 // lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors,
 // version 8 faults of datagrams, and version 9 "real" lines. Version 11 adds steps at lines, stalls
-// and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 on, the version
-// is also the [generation.Generation] of the run. A run of generation 9 is written as the oldest version
-// from 4 on that can hold it. Any line may be or end with a comment.
+// and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 to 12, the
+// version is also the [generation.Generation] of the run. Version 13 adds "draw" lines to plans, and a
+// line "generation" for one before 12. A run is written as the oldest version from 4 on that can hold it.
+// Any line may be or end with a comment.
 const (
-	version         = 12
+	version         = 13
+	quirksVersion   = 12
 	realVersion     = 9
 	datagramVersion = 8
 	sqlVersion      = 7
@@ -65,6 +67,7 @@ const (
 	realPrefix      = "real "
 	chaosLine       = "chaos %d"
 	chaosPrefix     = "chaos "
+	generationLine  = "generation %d"
 	endLine         = "end"
 )
 
@@ -207,6 +210,10 @@ func (s *Failure) parse(content string) error {
 			if scenario.Chaos, kept = n-1, whole; err != nil || n < 1 {
 				return fmt.Errorf(`line %d: expected the number of a call such as "chaos 2", found %q`, i+1, line)
 			}
+		case scans(fmt.Sscanf(line, generationLine, &s.Generation)):
+			if s.Generation < realVersion || s.Generation >= quirksVersion {
+				return fmt.Errorf("line %d: expected a generation from %d to %d, found %q", i+1, realVersion, quirksVersion-1, line)
+			}
 		case line == endLine:
 			ended = true
 		default:
@@ -226,7 +233,7 @@ func (s *Failure) parse(content string) error {
 	case !hasPlan || !strings.HasSuffix(strings.TrimRight(content, " \t"), "\n"):
 		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
 	}
-	if s.Version < version {
+	if s.Version < quirksVersion {
 		s.Generation = generation.Generation(max(s.Version, realVersion)) //nolint:gosec // it is below version
 	}
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
@@ -259,8 +266,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case s.Generation == generation.Current:
+	case len(trial.InputsOf(s.Plan)) > 0:
 		return version
+	case s.Generation == generation.Current:
+		return quirksVersion
 	case s.Generation.Has(generation.Numbers):
 		return int(s.Generation)
 	case len(s.Binaries.Only(installed.Layout...)) > 0:
@@ -290,6 +299,9 @@ func (s *Failure) text() string {
 		fmt.Fprintf(&b, rateLine+"\n", s.Rate.Failed, s.Rate.Ran)
 	}
 	b.WriteString(s.body)
+	if s.currentVersion() > quirksVersion && s.Generation != generation.Current {
+		fmt.Fprintf(&b, generationLine+"\n", s.Generation)
+	}
 	if s.Schedule != "" {
 		b.WriteString(schedulePrefix + s.Schedule + "\n")
 	}

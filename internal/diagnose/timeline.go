@@ -1,0 +1,148 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/journal"
+)
+
+// timeline lists the events that matter: the failure, the events of the evidence in turn, and the
+// latest events that contain a value from the failure message.
+func (q *inquiry) timeline() []*event.Event {
+	list := slices.Clone(last(q.past, 1))
+	add := func(e *event.Event) {
+		if !slices.Contains(list, e) {
+			list = append(list, e)
+		}
+	}
+	for _, n := range []int{3, maxRelated} {
+		for _, v := range q.evidence {
+			for _, e := range v.Events[:min(n, len(v.Events))] {
+				add(e)
+			}
+		}
+	}
+	past, progress := q.progress()
+	for _, e := range slices.Backward(progress) {
+		add(e)
+	}
+	for _, e := range slices.Backward(last(filter(past, func(e *event.Event) bool { return q.hasValue(e) && !q.isOwnFile(e) }), maxRelated)) {
+		add(e)
+	}
+	if q.faultFree() {
+		for _, e := range q.lastActions() {
+			add(e)
+		}
+	}
+	if len(list) == 1 {
+		for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log || e.Dropped() && !q.faultFree() }), 3)) {
+			add(e)
+		}
+	}
+	return list
+}
+
+// lastActions returns the latest messages and log lines of the goroutine that has failed, or else of the
+// last operation. They include the responses to it, and what its peers have logged meanwhile.
+func (q *inquiry) lastActions() []*event.Event {
+	const most = 6
+	actor := q.actor()
+	var own []*event.Event
+	for _, e := range filter(q.past, func(e *event.Event) bool { return e.Go == actor }) {
+		if e.Kind == event.Input { // the earlier actions have had other inputs
+			own = nil
+		} else if e.IsMessage() || e.Kind == event.Log {
+			own = append(own, e)
+		}
+	}
+	if actor == 0 || len(own) == 0 {
+		return nil
+	}
+	own = last(own, most)
+	peers := map[string]bool{}
+	ends := map[[2]string]bool{}
+	for _, e := range filter(own, (*event.Event).IsMessage) {
+		peers[e.To] = true
+		ends[[2]string{e.Dst, e.Src}] = true
+	}
+	list := last(filter(q.past, func(e *event.Event) bool {
+		isResponse := e.IsMessage() && ends[[2]string{e.Src, e.Dst}]
+		isPeerLog := e.Kind == event.Log && peers[e.Host]
+		return slices.Contains(own, e) || e.At >= own[0].At && (isResponse || isPeerLog)
+	}), most)
+	slices.Reverse(list)
+	return list
+}
+
+// actor returns the goroutine whose work has gone wrong, or 0. The test's body, and a check that
+// follows the workload, only notice that.
+func (q *inquiry) actor() uint32 {
+	reporter := cmp.Or(q.failure.Goroutine, q.failure.Reporter)
+	sends := slices.ContainsFunc(q.past, func(e *event.Event) bool { return e.Go == reporter && e.IsMessage() })
+	op := lastOf(filter(q.run.Operations, func(op *event.Event) bool { return op.At <= q.failure.At }))
+	if op == nil || sends || q.operationOf(reporter) != nil {
+		return reporter
+	}
+	if end := cmp.Or(op.End, q.failure.At); q.failure.At-end > longWait {
+		return reporter
+	}
+	return op.Go
+}
+
+// progress returns the events before the failure. If a wait has failed, it leaves out the polls and
+// retries that follow the last news in the hosts' logs, and also returns those lines.
+func (q *inquiry) progress() (past, news []*event.Event) {
+	const most = 3
+	if q.failure.Kind != event.TimedOut || q.failure.Waited == 0 {
+		return q.past, nil
+	}
+	logs := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log && e.Host != "" })
+	form := func(e *event.Event) behavior {
+		b, _ := behaviorOf(e, q.run.Hosts)
+		return b
+	}
+	late := func(e *event.Event) bool { return e.At >= q.failure.At-q.failure.Waited/2 }
+	news = journal.News(logs, form, late)
+	until := q.failure.At - q.failure.Waited + prompt // the first poll has the values
+	if e := lastOf(news); e != nil {
+		until = max(until, e.At)
+	}
+	return filter(q.past, func(e *event.Event) bool { return e.At <= until }), last(news, most)
+}
+
+// maxRelated bounds the events in the timeline for one fact, and for the failure's values.
+const maxRelated = 12
+
+// findValues returns the words of the failure message that look like data of the program, such as
+// "key-17", and occur in some events but not in many. They select events to show, and prove nothing.
+func (q *inquiry) findValues() (values []string) {
+	const most = 6
+	words := event.Words(strings.TrimPrefix(q.failure.Message, q.failure.Place.String()))
+	words = words[:min(len(words), 200)]
+	for i, word := range words {
+		// Where a message compares two states, the words that it repeats are those that agree.
+		repeated := len(words) > 40 && slices.Contains(words[i+1:], word) || slices.Contains(words[:i], word)
+		distinctive := strings.ContainsFunc(word, unicode.IsDigit) && (len(word) > 2 || strings.ContainsFunc(word, unicode.IsLetter))
+		if len(values) == most || repeated || !distinctive || slices.Contains(q.run.Hosts, word) {
+			continue
+		}
+		if n := len(filter(q.past, func(e *event.Event) bool { return mentions(e, word) })); 0 < n && n <= 3*maxRelated {
+			values = append(values, word)
+		}
+	}
+	return values
+}
+
+func (q *inquiry) hasValue(e *event.Event) bool {
+	return slices.ContainsFunc(q.values, func(word string) bool { return mentions(e, word) })
+}
+
+// mentions reports whether a word is in the data that a program sent, wrote or logged in e.
+func mentions(e *event.Event, word string) bool {
+	in := func(s string) bool { return strings.Contains(s, word) && slices.Contains(event.Words(s), word) }
+	return (e.IsMessage() || e.Kind == event.Write || e.Kind == event.Log) && (in(e.Text) || in(e.Body))
+}

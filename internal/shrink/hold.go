@@ -1,0 +1,118 @@
+package shrink
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event/draw"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A run may pass without a fault only because the test then draws other numbers. A rerun that holds those
+// fixed tells such a fault from a cause.
+
+// A dealing returns the value that a table has for a draw, if any.
+type dealing func(*draw.Table, draw.Draw) (value uint64, ok bool)
+
+// A dealtRun is a rerun whose draws have been recorded.
+type dealtRun struct {
+	trial.Summary
+	draws []draw.Draw // up to its failure
+}
+
+// runDealt runs an input whose draws come from those of an earlier run. The result is zero if time has
+// run out.
+func (s *Search) runDealt(in trial.Input, earlier []draw.Draw, deal func() dealing) dealtRun {
+	if !s.HasTime() {
+		return dealtRun{}
+	}
+	in.Extent = s.opts.Extent
+	req := trial.Request{Input: in, Record: trial.Record{Inputs: true}}
+	req.Deal = func() draw.Dealer {
+		table := draw.NewTable(earlier)
+		next := deal()
+		return func(d draw.Draw) uint64 {
+			if value, ok := next(table, d); ok {
+				return value
+			}
+			return table.Fresh(d)
+		}
+	}
+	o := s.Observe(req)
+	r := dealtRun{Summary: o.Summary(), draws: o.InputsToFailure()}
+	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
+		r.Summary = trial.Summary{}
+	}
+	return r
+}
+
+func held() dealing { return (*draw.Table).Held }
+
+func latestFirst() dealing { return (*draw.Table).Latest }
+
+// draws returns the test's draws in the smallest run, or nil if there is no time to find them.
+func (s *Search) draws() []draw.Draw {
+	if len(s.opts.Draws) == 0 {
+		return nil
+	}
+	if len(s.adopted) == 0 {
+		return s.opts.Draws
+	}
+	in := trial.Input{Plan: &s.plan, Scenario: s.scenario}
+	if s.drawsKey != in.Key() {
+		s.drawsKey = in.Key()
+		s.knownDraws = s.runDealt(in, nil, held).draws
+	}
+	return s.knownDraws
+}
+
+// hold runs a variant of the smallest run with the numbers that the test has drawn there. If the variant
+// leaves some of them out and passes, it tries the latest ones first. It returns the inputs that repeat the
+// run, and whether that has failed like the target.
+func (s *Search) hold(in trial.Input, draws []draw.Draw) (inputs []hook.Input, fails bool) {
+	r := s.runDealt(in, draws, held)
+	if !s.Fails(r.Summary) && draw.Lacks(r.draws, draws) {
+		if other := s.runDealt(in, draws, latestFirst); s.Fails(other.Summary) {
+			r = other
+		}
+	}
+	return draw.Changes(r.draws), s.Fails(r.Summary)
+}
+
+// removeFaults tries the run with only some of the faults of Chaos, but with the same draws and calls.
+// It returns the plan of that run, and whether it has adopted it.
+func (s *Search) removeFaults(kept []sched.Decision) (p sched.Plan, adopted bool) {
+	p = Only(s.plan, sched.ChooseFault, kept)
+	scenario := s.scenario.Taken(&p)
+	loads := slices.DeleteFunc(slices.Clone(s.made), func(d sched.Decision) bool { return !trial.IsLoadAfterFaults(d) })
+	if p.KeepsAll(sched.ChooseOperation) {
+		p.Keep = append(slices.DeleteFunc(p.Keep, trial.IsLoadAfterFaults), loads...)
+	}
+	mayFail := len(loads) > 0
+	if draws := s.draws(); len(draws) > 0 {
+		var inputs []hook.Input
+		inputs, mayFail = s.hold(Variant{Plan: p, Scenario: scenario}.Input(), draws)
+		p = trial.WithInputs(p, inputs)
+	}
+	if !mayFail || !s.tryScenario(p, scenario) {
+		return p, false
+	}
+	only := func(inputs []hook.Input) sched.Plan { return trial.WithInputs(s.plan, slices.Clone(inputs)) }
+	bisect(trial.InputsOf(&s.plan), Few, s.opts.Rerunner.Width(), only, s.try)
+	return s.plan, true
+}
+
+// NeedsNoInjection reports whether the run passes without the faults that the test injects itself only
+// because it then draws other numbers.
+func (s *Search) NeedsNoInjection() bool {
+	if len(s.opts.Draws) == 0 || s.ChaosFaults() > 0 {
+		return false
+	}
+	without := trial.Input{Plan: new(s.plan), Change: trial.Change{OmitFrom: 1}}
+	if !s.Run(without).Passed {
+		return false
+	}
+	_, fails := s.hold(without, s.draws())
+	return fails
+}

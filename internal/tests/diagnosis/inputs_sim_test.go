@@ -1,0 +1,188 @@
+//go:build dst
+
+package diagnosis
+
+import (
+	"context"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+// serveEcho keeps no state, so no fault can change a response. It gets 13 wrong.
+func serveEcho() error {
+	l := must(net.Listen("tcp", ":7"))
+	for {
+		c := must(l.Accept())
+		go func() {
+			defer func() { _ = c.Close() }()
+			_ = c.SetDeadline(time.Now().Add(time.Second))
+			p := make([]byte, 1)
+			if _, err := io.ReadFull(c, p); err != nil {
+				return
+			}
+			if p[0] == 13 {
+				p[0] = 10
+			}
+			_, _ = c.Write(p)
+		}()
+	}
+}
+
+// checkEcho fails the seed if the server returns another number.
+func checkEcho(w *dst.World, sent int) error {
+	c, err := net.DialTimeout("tcp", "server:7", time.Second)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = c.Close() }()
+	_ = c.SetDeadline(time.Now().Add(time.Second))
+	p := []byte{byte(sent)} //nolint:gosec // it is small
+	_, _ = c.Write(p)
+	if _, err := io.ReadFull(c, p); err != nil {
+		return err
+	}
+	if int(p[0]) != sent {
+		w.Failf("sent %d, got %d", sent, p[0])
+	}
+	return nil
+}
+
+// retryEcho draws a new number for each attempt.
+func retryEcho(w *dst.World) {
+	for checkEcho(w, w.Rand().IntN(20)) != nil { // @eachAttempt
+		time.Sleep(time.Second)
+	}
+}
+
+// A fault is not blamed for what the test has drawn after it.
+func init() {
+	const unaided = "It fails without any random fault"
+	blame := []string{"because", "-dst.avoid"}
+	add("input after Wait", scenario{seed: 76, want: []string{unaided + "…IntN(20) = 13 (@afterWait)"}, not: blame, body: func(w *dst.World) {
+		w.Host("server", serveEcho).WaitTCP(7)
+		app := w.Host("app")
+		clients := app.Clients(dst.Workload{Checks: dst.Recovers, Until: 5 * time.Second},
+			dst.Op{Name: "echo", Do: func(context.Context, dst.Call) error { return checkEcho(w, 1) }})
+		w.Chaos(dst.Chaos{Hosts: []string{"server"}, Until: 5 * time.Second})
+		clients.Wait()
+		app.Do(func() {
+			_ = checkEcho(w, w.Rand().IntN(20)) // @afterWait
+		})
+	}})
+	add("input of a retry", scenario{seed: 29, want: []string{unaided + "…IntN(20) = 13 (@eachAttempt"}, not: blame, body: func(w *dst.World) {
+		w.Host("server", serveEcho).WaitTCP(7)
+		faults := w.Chaos(dst.Chaos{Hosts: []string{"server"}, Kinds: dst.Crashes, Until: 5 * time.Second})
+		w.Host("app").Do(func() {
+			time.Sleep(3 * time.Second)
+			retryEcho(w)
+		})
+		faults.Wait()
+	}})
+	add("input after a scripted fault", scenario{seed: 46, want: []string{unaided + "…IntN(20) = 13"}, not: blame, body: func(w *dst.World) {
+		server := w.Host("server", serveEcho)
+		server.WaitTCP(7)
+		server.Crash()
+		w.Host("app").Go(func() { retryEcho(w) })
+		time.Sleep(10 * time.Second)
+		server.Restart()
+		time.Sleep(10 * time.Second)
+	}})
+	add("load after the faults", scenario{want: []string{unaided}, not: blame, body: func(w *dst.World) {
+		w.Host("server", serveEcho).WaitTCP(7)
+		requests := 0
+		load := dst.Workload{Clients: 1, Checks: dst.Recovers, Until: time.Second}
+		clients := w.Host("app").Clients(load, dst.Op{Name: "echo", Do: func(context.Context, dst.Call) error {
+			err := checkEcho(w, requests+5)
+			if err == nil {
+				requests++
+			}
+			return err
+		}})
+		w.Chaos(dst.Chaos{Hosts: []string{"server"}, Until: time.Second})
+		clients.Wait()
+	}})
+	add("input and a fault", scenario{
+		want: []string{"It fails because …crash", "required: the test drew IntN(4) = 3 (@mode)"}, not: []string{unaided, "@padding"},
+		body: func(w *dst.World) {
+			r := w.Stream("settings")
+			w.Logf("padding %d", r.IntN(8)) // @padding
+			mode := r.IntN(4)               // @mode
+			w.Host("server", func() error {
+				if _, err := os.Stat("/lock"); err == nil && mode == 3 {
+					w.Failf("the lock file is stale")
+				}
+				check(os.WriteFile("/lock", nil, 0o600))
+				select {}
+			})
+			w.Chaos(dst.Chaos{Kinds: dst.Crashes, Until: 5 * time.Second}).Wait()
+		},
+	})
+}
+
+// The report has the smallest inputs that fail, and only those that the failure needs.
+func init() {
+	add("smallest input", scenario{want: []string{"IntN(10000) = 4097 (@size)", "4097 bytes are truncated, with the flags 0"}, not: []string{"IntN(8)"},
+		body: func(w *dst.World) {
+			flags := w.Rand().IntN(8)
+			if size := w.Rand().IntN(10000); size > 4096 { // @size
+				w.Failf("%d bytes are truncated, with the flags %d", size, flags)
+			}
+		}})
+	add("input at its first choice", scenario{want: []string{"IntN(5) = 0 (@oneIn, from @options; draw 2 of 3 there)"}, not: []string{"IntN(3)", "IntN(7)"},
+		body: func(w *dst.World) {
+			r := w.Stream("settings")
+			oneIn := func(n int) bool { return r.IntN(n) == 0 } // @oneIn
+			options := []bool{oneIn(3), oneIn(5), oneIn(7)}     // @options
+			if options[1] {
+				w.Failf("compression is broken")
+			}
+		}})
+	add("input that is a probability", scenario{want: []string{"Float64() = 0 (@chance)"}, body: func(w *dst.World) {
+		if w.Rand().Float64() < 0.1 { // @chance
+			w.Failf("the rare path is broken")
+		}
+	}})
+	add("input that recurs", scenario{want: []string{"IntN(20) = 13 (@loop)"}, body: func(w *dst.World) {
+		w.Host("server", serveEcho).WaitTCP(7)
+		w.Host("app").Do(func() {
+			for range 200 {
+				check(checkEcho(w, w.Rand().IntN(20))) // @loop
+			}
+		})
+	}})
+	add("input of an operation", scenario{
+		want: []string{`IntN(20) = 13 (@operand) in "echo"`, "app > server …1 byte", "app …echoing 13"}, not: []string{"RST", "heartbeat"},
+		body: func(w *dst.World) {
+			w.Host("server", serveEcho).WaitTCP(7)
+			w.Host("monitor", func() error {
+				for ; ; time.Sleep(100 * time.Millisecond) {
+					_, _ = net.Dial("tcp", "server:8")
+					w.Logf("heartbeat")
+				}
+			})
+			w.Host("app").Clients(dst.Workload{}, dst.Op{Name: "echo", Do: func(context.Context, dst.Call) error {
+				n := w.Rand().IntN(20) // @operand
+				w.Logf("echoing %d", n)
+				return checkEcho(w, n)
+			}}).Wait()
+		},
+	})
+	add("unique inputs", scenario{want: []string{"It fails because …crash"}, not: []string{"the test drew"}, body: func(w *dst.World) {
+		applied := map[uint64]bool{}
+		ids := []uint64{w.Rand().Uint64(), w.Rand().Uint64()}
+		w.Host("server", func() error {
+			for _, id := range ids {
+				if applied[id] {
+					w.Fatalf("a request was applied twice")
+				}
+				applied[id] = true
+			}
+			select {}
+		})
+		w.Chaos(dst.Chaos{Kinds: dst.Crashes, Until: 5 * time.Second}).Wait()
+	}})
+}
