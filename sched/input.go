@@ -8,7 +8,7 @@ import (
 )
 
 // inputFormat is the line of a plan's text for a [hook.Input].
-const inputFormat = "draw %#v gives %d of %d"
+const inputFormat = "draw 0x%x gives %d of %d"
 
 func parseInput(fields []string) (hook.Input, error) {
 	var in hook.Input

@@ -57,21 +57,49 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 		}
 	}
 	addDisturbances(c, d.Evidence)
+	c.Inputs = q.inputPlaces
+	c.Lock = q.deadlockedLine(d.Evidence)
 	tested := d.Complete || d.Leads && d.Evidence[0].Proof == report.Required
-	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested || !q.showsFaults(d))
+	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested || !q.showsFaults(d.Evidence))
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
 }
 
-// showsFaults reports whether reruns have shown that the failure needs each of its faults of Chaos.
-func (q *inquiry) showsFaults(d *report.Diagnosis) bool {
-	return !slices.ContainsFunc(q.needs, func(n need) bool {
-		if n.choice != sched.ChooseFault || n.proof == report.Required || n.decisive {
-			return false
+// deadlockedLine returns the first line that has acquired a lock of the failure's deadlock, or "".
+func (q *inquiry) deadlockedLine(evidence []report.Evidence) string {
+	i := slices.IndexFunc(evidence, func(v report.Evidence) bool { return v.Topic == report.Deadlock })
+	kind := q.failure.Kind
+	if i < 0 || kind != event.Leak && kind != event.Hang && kind != event.TimedOut {
+		return ""
+	}
+	var lines []string
+	for _, e := range evidence[i].Events {
+		if e.Blocked.Locking() && len(e.For) > 0 {
+			lines = append(lines, e.For[0].Line)
 		}
-		fault := q.run.Effects[n.decisions[0]]
-		return !slices.ContainsFunc(d.Evidence, func(v report.Evidence) bool { return isDecisive(&v) && slices.Contains(v.Events, fault) })
-	})
+	}
+	slices.Sort(lines)
+	return cmp.Or(lines...)
+}
+
+// showsFaults reports whether reruns have shown that the failure needs each of its faults of Chaos.
+func (q *inquiry) showsFaults(evidence []report.Evidence) bool {
+	var shown []*event.Event
+	for _, v := range evidence {
+		if isDecisive(&v) {
+			shown = append(shown, v.Events...)
+		}
+	}
+	for _, in := range q.run.Injections {
+		if in.Exit != nil && slices.Contains(shown, in.Exit) {
+			shown = append(shown, in.Fault)
+		}
+	}
+	isOpen := func(n need) bool {
+		tested := n.proof == report.Required || n.decisive
+		return n.choice == sched.ChooseFault && !tested && !slices.Contains(shown, q.run.Effects[n.decisions[0]])
+	}
+	return !slices.ContainsFunc(q.needs, isOpen)
 }
 
 // withCustomFaults adds a need for each name among the run's custom faults. Scripted ones have no name.

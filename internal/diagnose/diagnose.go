@@ -88,20 +88,21 @@ type inquiry struct {
 	start  time.Time
 	cost   time.Duration // the CPU time of the failing run
 
-	shown     *trial.Outcome  // the minimized run
-	failure   event.Failure   // of the minimized run
-	run       *event.Run      // the minimized run
-	past      []*event.Event  // its events up to the failure
-	values    []string        // see findValues
-	recovered map[string]bool // see findRecovered
-	chatter   map[route]bool
-	needs     []need // see testDecisions
-	inputs    shrink.Inputs
-	unaided   bool // it needs none of the faults that the test injects itself
-	evidence  []report.Evidence
-	explained []*event.Event // the faults of the injections that have evidence
-	passing   *trial.Input   // the nearest run that passes, or nil
-	other     *trial.Summary // of that run, if it has another failure instead
+	shown       *trial.Outcome  // the minimized run
+	failure     event.Failure   // of the minimized run
+	run         *event.Run      // the minimized run
+	past        []*event.Event  // its events up to the failure
+	values      []string        // see findValues
+	recovered   map[string]bool // see findRecovered
+	chatter     map[route]bool
+	needs       []need // see testDecisions
+	inputs      shrink.Inputs
+	inputPlaces []string // of those
+	unaided     bool     // it needs none of the faults that the test injects itself
+	evidence    []report.Evidence
+	explained   []*event.Event // the faults of the injections that have evidence
+	passing     *trial.Input   // the nearest run that passes, or nil
+	other       *trial.Summary // of that run, if it has another failure instead
 
 	shrink.Reduction
 	mayBeTiming bool // the failure needs the faults only together with its exact timing

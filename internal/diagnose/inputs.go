@@ -1,11 +1,13 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -31,19 +33,20 @@ func (q *inquiry) explainInputs() {
 	v := report.Evidence{Topic: report.Input, Proof: report.Required, Vague: !q.faultFree()}
 	var names []string
 	draws := q.shown.InputsToFailure()
-	for _, d := range draws {
-		if !slices.Contains(q.inputs.Keys, d.Key) {
-			continue
-		}
-		name := fmt.Sprintf("%s (%s)", d.Call(), d.Place(draws))
+	needed := filter(draws, func(d draw.Draw) bool { return slices.Contains(q.inputs.Keys, d.Key) })
+	// One choice among many says more than the toss of a coin.
+	slices.SortStableFunc(needed, func(a, b draw.Draw) int { return cmp.Compare(b.Bound-1, a.Bound-1) })
+	for _, d := range needed {
+		place := d.Place(draws)
+		q.inputPlaces = append(q.inputPlaces, place)
+		name := fmt.Sprintf("%s (%s)", d.Call(), place)
 		if op := q.operationOf(d.Goroutine); op != nil {
 			name += fmt.Sprintf(" in %q", op.Text)
 		}
 		names = append(names, name)
-		v.Events = append(v.Events, q.insertBefore(&event.Event{
-			Kind: event.Input, At: d.At, Host: d.Host, Go: d.Goroutine,
-			Text: "draws " + d.Call(), Line: d.Stack[0].String(), Stack: d.Stack,
-		}))
+		if d.Host != "" { // the body draws settings, whose time says nothing
+			v.Events = append(v.Events, q.insertDraw(d))
+		}
 	}
 	if len(names) == 0 {
 		return
@@ -74,14 +77,17 @@ func (q *inquiry) isAside(v report.Evidence) bool {
 	return false
 }
 
-// insertBefore is like [inquiry.insert], but puts an event before the others of its goroutine at that
-// time, which tend to use its number.
-func (q *inquiry) insertBefore(e *event.Event) *event.Event {
-	i := slices.IndexFunc(q.past, func(p *event.Event) bool {
-		follows := p.At == e.At && p.Go == e.Go && p.Kind != event.Input
-		return p.At > e.At || follows || p.Kind == event.Check
+// insertDraw adds an event for a draw to the minimized run. It precedes the others of its goroutine at
+// that time, which tend to use its number.
+func (q *inquiry) insertDraw(d draw.Draw) *event.Event {
+	i := slices.IndexFunc(q.past, func(e *event.Event) bool {
+		follows := e.At == d.At && e.Go == d.Goroutine && e.Kind != event.Input
+		return e.At > d.At || follows || e.Kind == event.Check
 	})
-	return q.insertAt(i, e)
+	return q.insertAt(i, &event.Event{
+		Kind: event.Input, At: d.At, Host: d.Host, Go: d.Goroutine,
+		Text: "draws " + d.Call(), Line: d.Stack[0].String(), Stack: d.Stack,
+	})
 }
 
 // operationOf returns the operation that a goroutine runs, or nil.

@@ -79,6 +79,9 @@ func (q *inquiry) explainDefaultSchedule() {
 		p.Calm, p.Salt = nil, p.Salt+salt
 		others = append(others, trial.Input{Plan: &p})
 	}
+	if len(q.inputs.Keys) > 0 && q.failsUnderMost(others) {
+		return
+	}
 	for len(others) > 0 && !q.search.Run(others[0], others[1:]...).Passed {
 		others = others[1:]
 	}
@@ -97,6 +100,19 @@ func (q *inquiry) explainDefaultSchedule() {
 		q.prove(trial.Input{Plan: &n.plan})
 		q.addDefaultRace(races[0], len(races)-1)
 	}
+}
+
+// failsUnderMost reports whether at most one of the first few other schedules passes. That one only happens
+// to avoid a bug which the test's inputs explain.
+func (q *inquiry) failsUnderMost(schedules []trial.Input) bool {
+	const tried = 4
+	passed := 0
+	for i := range tried {
+		if q.search.Run(schedules[i], schedules[i+1:]...).Passed {
+			passed++
+		}
+	}
+	return passed <= 1
 }
 
 // A race is what a deviation changes: the order of two operations, or the case of a select.

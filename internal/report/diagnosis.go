@@ -29,6 +29,9 @@ type Diagnosis struct {
 	// Cause is set if minimization has left few faults.
 	Cause *cause.Requirements `json:"cause,omitempty"`
 
+	// FaultFreeSeed has the same failure without any fault, although Cause has some. It is usually nil.
+	FaultFreeSeed *uint64 `json:"faultFreeSeed,omitempty"`
+
 	// Stall is the least time for which goroutines had to be stalled, as far as the search got.
 	Stall time.Duration `json:"stall,omitempty"`
 

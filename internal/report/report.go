@@ -3,7 +3,11 @@
 package report
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/kernel/installed"
@@ -79,6 +83,20 @@ func (r *Report) Described() []event.Failure {
 		return append([]event.Failure{d.Failure}, d.Later...)
 	}
 	return r.Failures
+}
+
+// NoteFaultFree adds to the headline that a seed has the same failure without faults.
+func (r *Report) NoteFaultFree(seed uint64) {
+	d := r.Diagnosis
+	if d.FaultFreeSeed != nil {
+		return
+	}
+	d.FaultFreeSeed = &seed
+	i := slices.Index(r.Explanation, text.OneLine(d.Headline))
+	d.Headline += fmt.Sprintf(" However, seed %d has the same failure without faults.", seed)
+	if i >= 0 {
+		r.Explanation[i] = text.OneLine(d.Headline)
+	}
 }
 
 // A Presenter takes over the reports of a test binary, for a tool that supplies the test itself.

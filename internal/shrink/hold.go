@@ -98,9 +98,18 @@ func (s *Search) removeFaults(kept []sched.Decision) (p sched.Plan, adopted bool
 	if !mayFail || !s.tryScenario(p, scenario) {
 		return p, false
 	}
-	only := func(inputs []hook.Input) sched.Plan { return trial.WithInputs(s.plan, slices.Clone(inputs)) }
-	bisect(trial.InputsOf(&s.plan), Few, s.opts.Rerunner.Width(), only, s.try)
+	s.releaseInputs()
 	return s.plan, true
+}
+
+// releaseInputs gives back the seed's values to the draws that need not be held.
+func (s *Search) releaseInputs() {
+	most := Few
+	if s.opts.Slow {
+		most = 0
+	}
+	only := func(inputs []hook.Input) sched.Plan { return trial.WithInputs(s.plan, slices.Clone(inputs)) }
+	bisect(trial.InputsOf(&s.plan), most, s.opts.Rerunner.Width(), only, s.try)
 }
 
 // NeedsNoInjection reports whether the run passes without the faults that the test injects itself only

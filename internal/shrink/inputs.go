@@ -16,6 +16,13 @@ const (
 	cheapInputRuns = 75
 )
 
+// mostInputs is the number of needed draws beyond which any draw may only shift the run.
+const mostInputs = 8
+
+// Draws with fewer than fewChoices select a case. Those with up to manyChoices also turn on an option with
+// some probability.
+const fewChoices, manyChoices = 5, 256
+
 // An end is a side of the range of a draw. A failure that needs a draw passes at one of them.
 type end uint8
 
@@ -27,11 +34,10 @@ const (
 // value returns the choice at this end for the nth draw of a site. Draws with many choices get
 // different ones, since a test may rely on them being unique.
 func (e end) value(bound, nth uint64) uint64 {
-	const many = 256
 	switch {
 	case bound == 0:
 		nth |= nth << 32 // some methods use only one half
-	case bound >= many:
+	case bound >= manyChoices:
 		nth %= bound
 	default:
 		nth = 0
@@ -48,9 +54,14 @@ type inputSearch struct {
 	run       []draw.Draw
 	nth       []uint64     // of each draw among those of its site
 	witnesses []sched.Plan // other timings under which the run fails
-	needed    []int        // indexes in run
-	avoiding  []end        // at which each of them avoids the failure
-	left      int          // reruns
+	needed    []neededDraw
+	left      int // reruns
+}
+
+// A neededDraw avoids the failure at an end of its range.
+type neededDraw struct {
+	index    int // in the run
+	avoiding end
 }
 
 // Inputs are the draws of the test that a failure needs.
@@ -67,15 +78,17 @@ func (s *Search) ReduceInputs() (needed Inputs) {
 		if len(x.movable(lastChoice))+len(x.movable(firstChoice)) == 0 || !x.findWitnesses() {
 			return
 		}
-		for _, e := range []end{lastChoice, firstChoice} {
-			x.refill()
-			x.explore(x.movable(e), e)
+		x.refill()
+		x.explore(x.movable(lastChoice), lastChoice)
+		x.refill()
+		x.explore(slices.DeleteFunc(x.movable(firstChoice), x.isSettled), firstChoice)
+		if len(x.needed) > mostInputs {
+			return
 		}
-		if len(x.needed) <= Few {
-			x.refill()
-			needed.Keys = x.simplify()
-			needed.Passing = x.passing()
-		}
+		x.refill()
+		run := x.simplify()
+		x.needed = slices.DeleteFunc(x.needed, x.isWeak)
+		needed = Inputs{Keys: x.keysIn(run), Passing: x.passing()}
 	})
 	return needed
 }
@@ -121,7 +134,8 @@ func (x *inputSearch) movable(e end) []int {
 	for i, d := range x.run {
 		order[d.Site] = cmp.Or(order[d.Site], len(order)+1)
 		isAtEnd := d.Value == e.value(d.Bound, x.nth[i])
-		if len(d.Stack) > 0 && !isAtEnd && !slices.Contains(x.needed, i) {
+		isNeeded := slices.ContainsFunc(x.needed, func(n neededDraw) bool { return n.index == i })
+		if len(d.Stack) > 0 && !isAtEnd && !isNeeded {
 			list = append(list, i)
 		}
 	}
@@ -129,10 +143,24 @@ func (x *inputSearch) movable(e end) []int {
 	return list
 }
 
+// isSettled reports whether a slow run cannot afford the first choice of a draw whose last one has made no
+// difference. That first choice tends to turn on an option, with failures of its own.
+func (x *inputSearch) isSettled(i int) bool {
+	d := x.run[i]
+	isOption := fewChoices <= d.Bound && d.Bound < manyChoices
+	return x.opts.Slow && isOption && d.Value < d.Bound-1
+}
+
+// isWeak reports whether nearly all values of a draw fail, as where it only leaves an option off.
+func (x *inputSearch) isWeak(n neededDraw) bool {
+	d := x.run[n.index]
+	return n.avoiding == firstChoice && d.Bound >= fewChoices && d.Value == 1
+}
+
 // explore adds the needed draws among some, by moving ever smaller groups of them to an end. It reports
 // whether the whole group made a difference.
 func (x *inputSearch) explore(group []int, e end) bool {
-	if len(group) == 0 || x.left <= 0 || len(x.needed) > Few {
+	if len(group) == 0 || x.left <= 0 || len(x.needed) > mostInputs {
 		return false
 	}
 	r := x.move(x.plan, group, e)
@@ -142,8 +170,7 @@ func (x *inputSearch) explore(group []int, e end) bool {
 	if len(group) > 1 {
 		x.exploreHalves(group, e)
 	} else if x.avoidsAlways(r, group, e) {
-		x.needed = append(x.needed, group[0])
-		x.avoiding = append(x.avoiding, e)
+		x.needed = append(x.needed, neededDraw{index: group[0], avoiding: e})
 	}
 	return true
 }
@@ -214,8 +241,8 @@ func (x *inputSearch) moved(group []int, e end) []draw.Draw {
 }
 
 // simplify adopts a run in which the needed draws are as small as they can be. Without faults, the others
-// get their first choices. It returns the keys of the needed draws in that run.
-func (x *inputSearch) simplify() []uint64 {
+// get their first choices. It returns the draws of that run.
+func (x *inputSearch) simplify() []draw.Draw {
 	const mostMoved = 64 // each is a line of a saved failure
 	result := x.run
 	steps := x.failure().Steps
@@ -233,13 +260,13 @@ func (x *inputSearch) simplify() []uint64 {
 	if others := x.movable(firstChoice); x.Faults() == 0 && 0 < len(others) && len(others) <= mostMoved {
 		try(x.moved(others, firstChoice))
 	}
-	for _, i := range x.needed {
-		x.lower(i, try)
+	for _, n := range x.needed {
+		x.lower(n.index, try)
 	}
 	if !x.try(trial.WithInputs(x.plan, draw.Changes(result))) {
-		result = x.draws()
+		return nil
 	}
-	return x.keysIn(result)
+	return result
 }
 
 // lower tries smaller values for a draw.
@@ -254,7 +281,10 @@ func (x *inputSearch) lower(i int, try func([]draw.Draw) bool) {
 	if d.Value <= first || holds(first) || d.Bound == 0 || d.Bound > math.MaxInt32 {
 		return
 	}
-	Boundary(int(d.Value), int(first), 1, func(n int) uint64 { return uint64(n) }, holds) //nolint:gosec // they are small
+	if d.Value == first+1 || holds(first+1) {
+		return
+	}
+	Boundary(int(d.Value), int(first+1), 1, func(n int) uint64 { return uint64(n) }, holds) //nolint:gosec // they are small
 }
 
 // passing returns a plan that passes with another value for the first needed draw, or nil. Beside faults,
@@ -263,7 +293,7 @@ func (x *inputSearch) passing() *sched.Plan {
 	if len(x.needed) == 0 || x.Faults() > 0 {
 		return nil
 	}
-	r := x.move(x.plan, x.needed[:1], x.avoiding[0])
+	r := x.move(x.plan, []int{x.needed[0].index}, x.needed[0].avoiding)
 	if !r.Passed {
 		return nil
 	}
@@ -273,8 +303,8 @@ func (x *inputSearch) passing() *sched.Plan {
 // keysIn returns the keys that the needed draws have in a run with the same values.
 func (x *inputSearch) keysIn(run []draw.Draw) []uint64 {
 	var keys []uint64
-	for _, i := range x.needed {
-		needed := x.run[i]
+	for _, n := range x.needed {
+		needed := x.run[n.index]
 		same := slices.DeleteFunc(slices.Clone(run), func(d draw.Draw) bool {
 			return d.Site != needed.Site || d.Value != needed.Value || slices.Contains(keys, d.Key)
 		})

@@ -98,6 +98,7 @@ func TestPasses(t *testing.T) {
 
 func TestEachPassHasATest(t *testing.T) {
 	tested := map[string]bool{"list": true, "settle": true} // these make no reruns, and have their own tests
+	tested["hold"] = true                                   // it needs a test's draws, as in internal/tests/diagnosis
 	for _, tt := range passTests {
 		tested[tt.pass] = true
 	}

@@ -96,6 +96,8 @@ func compareSeeds(a, b Cause) Match {
 	switch {
 	case a.Requires == nil || b.Requires == nil:
 		return symptoms
+	case a.Requires.SharesLock(b.Requires):
+		return Same
 	case symptoms == Different:
 		return sameIf(a.Requires.endsLike(b.Requires) || a.follows(b) || b.follows(a))
 	case a.isElsewhere(b):

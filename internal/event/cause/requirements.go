@@ -24,6 +24,13 @@ type Requirements struct {
 	// point better than a file does, since one function may write many.
 	Line string `json:"line,omitempty"`
 
+	// Inputs are the lines of the test's draws that the failure requires.
+	Inputs []string `json:"inputs,omitempty"`
+
+	// Lock is the line that has acquired the lock of a deadlock. It is chance which goroutines then block
+	// behind that one, and which check notices.
+	Lock string `json:"lock,omitempty"`
+
 	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
 
 	// Unproven is set if the faults may only shift the run, or if time ran out before reruns tested them.
@@ -37,12 +44,28 @@ type Disturbance string
 // faults can damage the same write, so the line takes precedence over them. Without a line, neither
 // the lack of any fault nor the error of an outage tells one bug from another.
 func (r *Requirements) endsLike(s *Requirements) bool {
-	if r.Error == "" || r.Error != s.Error {
+	if !r.HasError(s.Error) {
 		return false
 	}
 	sameFaults := len(r.Faults) > 0 && slices.Equal(r.Faults, s.Faults)
-	return r.SharesLine(s) || sameFaults && !outage.MatchString(r.Error)
+	sharesInput := slices.ContainsFunc(r.Inputs, func(line string) bool { return slices.Contains(s.Inputs, line) })
+	sameInput := sharesInput && len(r.Faults)+len(s.Faults) == 0
+	return r.SharesLine(s) || (sameFaults || sameInput) && !outage.MatchString(r.Error)
 }
+
+// HasError reports whether the failure ends in an error, apart from its values. See [LastError].
+func (r *Requirements) HasError(lastError string) bool {
+	return r.Error != "" && withoutPlaceholders(r.Error) == withoutPlaceholders(lastError)
+}
+
+// IsSpecific reports whether other failures with the same error probably have this cause too.
+func (r *Requirements) IsSpecific() bool {
+	needsOnlyInputs := len(r.Inputs) > 0 && len(r.Faults) == 0
+	return r.Line != "" || needsOnlyInputs && !outage.MatchString(r.Error)
+}
+
+// SharesLock reports whether two causes are the same deadlock.
+func (r *Requirements) SharesLock(s *Requirements) bool { return r.Lock != "" && r.Lock == s.Lock }
 
 // FitsFaults reports whether a run with some faults can have the cause of a failure of a kind.
 func (r *Requirements) FitsFaults(faults point.Family, kind event.FailureKind) bool {

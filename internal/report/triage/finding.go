@@ -69,14 +69,35 @@ func findingFor(m member, findings []*report.Finding) *report.Finding {
 	return nil
 }
 
-// withError returns a finding whose cause has a line, ends in an error, and requires only some of the
+// withError returns a finding whose cause is specific, ends in an error, and requires only some of the
 // given faults. It returns nil if there is none.
 func (s *Sorter) withError(lastError string, faults point.Family) *report.Finding {
 	for _, f := range s.findings {
-		specific := f.Cause != nil && f.Cause.Line != "" && f.Cause.Error != ""
-		if specific && f.Cause.Error == lastError && faults.Covers(f.Cause.Faults.Families()) {
+		specific := f.Cause != nil && f.Cause.IsSpecific()
+		if specific && f.Cause.HasError(lastError) && faults.Covers(f.Cause.Faults.Families()) {
 			return f
 		}
 	}
 	return nil
+}
+
+// FaultFreeSeed returns a seed that has the failure of a report without any fault, if the report's cause
+// requires some.
+func (s *Sorter) FaultFreeSeed(rep *report.Report) (seed uint64, ok bool) {
+	if rep.Diagnosis == nil || rep.Diagnosis.Cause == nil || len(rep.Diagnosis.Cause.Faults) == 0 {
+		return 0, false
+	}
+	symptom := rep.Symptom()
+	for _, f := range s.findings {
+		needsNone := f.Cause != nil && len(f.Cause.Faults) == 0 && f.Saved == ""
+		if needsNone && f.Failure.Key == symptom.Key && f.Failure.Words() == symptom.Words() {
+			return f.Seed, true
+		}
+	}
+	for _, m := range s.groupOf(symptom).members {
+		if m.faults == 0 && (cause.Symptom{Wording: m.wording}).Words() == symptom.Words() {
+			return m.seed, true
+		}
+	}
+	return 0, false
 }

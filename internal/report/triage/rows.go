@@ -81,8 +81,8 @@ func partFor(rep *report.Report, parts []*row) *row {
 	return parts[max(i, 0)]
 }
 
-// presumed returns the finding that a group probably shares with another, or nil. Either its cause has a
-// line and its run ends in the group's error, or the group's failure occurs only after its own.
+// presumed returns the finding that a group probably shares with another, or nil. Either its cause is
+// specific and its run ends in the group's error, or the group's failure occurs only after its own.
 func (s *Sorter) presumed(g *group) *report.Finding {
 	x := g.samples[0]
 	if f := s.withError(x.Error, x.Families); f != nil && !g.Known {
@@ -282,7 +282,8 @@ func (r *row) alternativesTo(shown *cause.Requirements) []*cause.Requirements {
 	listed := []*cause.Requirements{shown}
 	for _, f := range r.findings {
 		covers := func(c *cause.Requirements) bool { return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind) }
-		if f.Cause.SharesLine(shown) && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
+		sameBug := f.Cause.SharesLine(shown) || f.Cause.SharesLock(shown)
+		if sameBug && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
 			listed = append(listed, f.Cause)
 		}
 	}

@@ -119,18 +119,22 @@ func TestCommonErrorJoinsOnlySpecificCauses(t *testing.T) {
 	for _, c := range []struct {
 		lastError string
 		faults    point.Needs
+		inputs    [2][]string
 		rows      int
 	}{
-		{damaged, crash.Faults, 1},
-		{damaged, nil, 2},
-		{refused, crash.Faults, 2},
-		{refused, nil, 2},
+		{lastError: damaged, faults: crash.Faults, rows: 1},
+		{lastError: damaged, rows: 2},
+		{lastError: refused, faults: crash.Faults, rows: 2},
+		{lastError: refused, rows: 2},
+		{lastError: damaged, inputs: [2][]string{{"a_test.go:1"}, {"a_test.go:2", "a_test.go:1"}}, rows: 1},
+		{lastError: damaged, inputs: [2][]string{{"a_test.go:1"}, {"a_test.go:2"}}, rows: 2},
+		{lastError: refused, inputs: [2][]string{{"a_test.go:1"}, {"a_test.go:1"}}, rows: 2},
 	} {
 		s := newSweep()
 		for i, check := range []string{"get", "put"} {
 			f := event.Failure{Kind: event.FailedCheck, Check: check, Message: check + ": " + c.lastError}
 			end(s, report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{f}}, trial.Faults{Families: point.Crashes})
-			diagnoseNext(s, &cause.Requirements{Faults: c.faults, Error: cause.LastError(&f)}, 1)
+			diagnoseNext(s, &cause.Requirements{Faults: c.faults, Error: cause.LastError(&f), Inputs: c.inputs[i]}, 1)
 		}
 		if countRows(s) != c.rows {
 			t.Errorf("with %+v, got\n%s", c, s.Table())

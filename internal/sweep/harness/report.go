@@ -88,7 +88,8 @@ func (rp *reporter) newReport(r *run) *report.Report {
 	return rep
 }
 
-// suggestSetAside adds the flags that set a report's cause aside in further sweeps.
+// suggestSetAside adds the flags that set a report's cause aside in further sweeps. Avoiding a fault is
+// of no use if another seed has the failure without any.
 func (rp *reporter) suggestSetAside(rep *report.Report) {
 	rep.SetAside = nil
 	if f := rep.Failures[0]; isRace(f) && f.Name != "" {
@@ -98,7 +99,9 @@ func (rp *reporter) suggestSetAside(rep *report.Report) {
 	if !rp.sweeping() || rep.Diagnosis == nil {
 		return
 	}
-	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
+	if seed, ok := rp.sweep.FaultFreeSeed(rep); ok {
+		rep.NoteFaultFree(seed)
+	} else if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+c.Avoidable.Narrowest().String()))
 	}
 	if pattern := rp.knownPattern(rep); pattern != "" {

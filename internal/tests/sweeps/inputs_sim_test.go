@@ -1,0 +1,117 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+// withOrWithoutCrash has one message for a crash, and for one value of a setting.
+func withOrWithoutCrash(w *dst.World) {
+	isBroken := w.Rand().IntN(4) == 3
+	crashed := w.Seed()%2 == 0 && withFaults(w, idle, dst.Crashes).Count(dst.Crashes) > 0
+	if crashed || isBroken {
+		w.Fatalf("an entry is missing")
+	}
+}
+
+// A journal has two locks, one of which a crash of its peer makes it take twice.
+type journal struct{ head, tail sync.Mutex }
+
+func (j *journal) lockHead() { j.head.Lock() }
+
+func (j *journal) lockTail() { j.tail.Lock() }
+
+// deadlocks has a deadlock that either of two checks finds. The second lock may have one of its own.
+func deadlocks(w *dst.World, separate bool) {
+	j := new(journal)
+	faults := withFaults(w, idle, dst.Crashes|dst.Pauses)
+	if faults.Count(dst.Crashes|dst.Pauses) == 0 {
+		return
+	}
+	lock := j.lockHead
+	if separate && w.Seed()%2 == 0 {
+		lock = j.lockTail
+	}
+	go func() {
+		lock()
+		lock()
+	}()
+	time.Sleep(time.Second)
+	if w.Seed()%2 == 0 {
+		w.Within("read", time.Second, lock)
+		return
+	}
+	w.Within("write", time.Second, func() { writeTo(j) })
+}
+
+func writeTo(j *journal) {
+	j.head.Lock()
+}
+
+func init() {
+	child.Tests["with or without a crash"] = func(t *testing.T) { dst.Run(t, withOrWithoutCrash, dst.Seeds(40)) }
+	child.Tests["one deadlock"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { deadlocks(w, false) }, dst.Seeds(8))
+	}
+	child.Tests["two deadlocks"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { deadlocks(w, true) }, dst.Seeds(8))
+	}
+	child.Tests["large input"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if size := w.Rand().IntN(1000); size >= 500 && os.Getenv("FIXED") == "" {
+				w.Failf("%d bytes are truncated", size)
+			}
+		})
+	}
+}
+
+func TestFaultIsNotAvoidedIfSeedFailsWithoutIt(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "with or without a crash", nil, diagnosed)
+	r.Has(t, "It fails because", "has the same failure without faults").HasNot(t, "-dst.avoid")
+}
+
+func TestDeadlockHasOneRow(t *testing.T) {
+	t.Parallel()
+	rowsOf(t, child.RunIn(t, t.TempDir(), "one deadlock", nil, diagnosed).Has(t), 1)
+	rowsOf(t, child.RunIn(t, t.TempDir(), "two deadlocks", nil, diagnosed).Has(t), 2)
+}
+
+func TestSavedFailureKeepsSmallestInput(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	child.RunIn(t, dir, "large input", nil, diagnosed).Has(t, "500 bytes")
+	files, err := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("got the saved failures %v and the error %v, want one", files, err)
+	}
+	saved := child.ReadFile(t, files[0])
+	if !strings.HasPrefix(saved, "dst saved failure 13\n") || !strings.Contains(saved, " gives 500 of 1000\n") {
+		t.Fatalf("got the saved failure\n%s", saved)
+	}
+	child.RunIn(t, dir, "large input", nil, "-dst.seeds=kept").Has(t, "500 bytes")
+	if r := child.RunIn(t, dir, "large input", []string{"FIXED=1"}); r.Failed {
+		t.Errorf("the fixed test fails:\n%s", r.Out)
+	}
+
+	for line, want := range map[string]string{
+		" gives 1000 of 1000":               "expected a choice below 1000, found 1000",
+		" gives many of 1000":               `expected "draw KEY gives N of N"`,
+		" gives 500 of 1000\ngeneration 12": "expected a generation from 9 to 11",
+		" gives 500 of 1000\ngeneration 11": "500 bytes",
+	} {
+		if err := os.WriteFile(files[0], []byte(strings.Replace(saved, " gives 500 of 1000", line, 1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		child.RunIn(t, dir, "large input", nil, "-dst.seeds=kept").Has(t, want)
+	}
+}
