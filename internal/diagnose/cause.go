@@ -58,11 +58,29 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	}
 	addDisturbances(c, d.Evidence)
 	c.Inputs = q.inputPlaces
+	if c.Line == "" && !c.IsFaultFree() && len(q.chatter) == 0 {
+		c.Request = interruptedRequest(d.Evidence)
+	}
 	c.Lock = q.deadlockedLine(d.Evidence)
 	tested := d.Complete || d.Leads && d.Evidence[0].Proof == report.Required
 	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested || !q.showsFaults(d.Evidence))
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
+}
+
+// interruptedRequest returns the shape of the request whose exchange the leading fault has hit, or "".
+func interruptedRequest(evidence []report.Evidence) string {
+	if len(evidence) == 0 || evidence[0].Proof != report.Required || evidence[0].Vague {
+		return ""
+	}
+	v := evidence[0]
+	isOutage := v.Topic == report.Network || v.Topic == report.Crash || v.Topic == report.Fault
+	m := firstOf(filter(v.Events, func(e *event.Event) bool { return e.IsRequest || e.Request != nil }))
+	if !isOutage || m == nil {
+		return ""
+	}
+	request := cmp.Or(m.Request, m)
+	return strings.TrimSpace(event.Shape(request.Text) + " " + request.Line)
 }
 
 // deadlockedLine returns the first line that has acquired a lock of the failure's deadlock, or "".

@@ -97,8 +97,9 @@ type inquiry struct {
 	chatter     map[route]bool
 	needs       []need // see testDecisions
 	inputs      shrink.Inputs
-	inputPlaces []string // of those
-	unaided     bool     // it needs none of the faults that the test injects itself
+	inputPlaces []string     // of those
+	unaided     bool         // it needs none of the faults that the test injects itself
+	handler     *event.Event // the blocked handler of a request that the failure waits for, or nil
 	evidence    []report.Evidence
 	explained   []*event.Event // the faults of the injections that have evidence
 	passing     *trial.Input   // the nearest run that passes, or nil

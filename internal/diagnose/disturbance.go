@@ -12,7 +12,7 @@ import (
 
 // drawnDisturbances names the effects of random decisions, other than the faults of Chaos and power losses.
 var drawnDisturbances = map[sched.Choice]cause.Disturbance{
-	sched.ChooseLatency:    "packet latency",
+	sched.ChooseLatency:    cause.PacketLatency,
 	sched.ChooseLoss:       "packet loss",
 	sched.ChooseBurst:      "packet loss",
 	sched.ChooseCorruption: "packet corruption",
@@ -21,12 +21,12 @@ var drawnDisturbances = map[sched.Choice]cause.Disturbance{
 	sched.ChooseRule:       familyName(point.Partitions),
 	sched.ChooseName:       "DNS failure",
 	sched.ChooseIO:         familyName(point.DiskErrors),
-	sched.ChooseTime:       "disk latency",
+	sched.ChooseTime:       cause.DiskLatency,
 	sched.ChooseWrite:      familyName(point.DiskDamage),
 	sched.ChooseClock:      familyName(point.Clocks),
 	sched.ChooseProbe:      "Buggify or Knob",
-	sched.ChooseStall:      "stall",
-	sched.ChooseQuirk:      "quirk",
+	sched.ChooseStall:      cause.Stall,
+	sched.ChooseQuirk:      cause.Quirk,
 }
 
 func familyName(f point.Family) cause.Disturbance {

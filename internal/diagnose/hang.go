@@ -40,6 +40,7 @@ func (q *inquiry) explainHang() {
 	hung := q.failure.Kind == event.Hang
 	if q.hasWaitedInVain() {
 		if handler := q.abandonedHandler(waits); handler != nil && !q.covered(handler) {
+			q.handler = handler
 			q.addChain(q.waitChain(handler), byNumber)
 			return
 		}

@@ -27,6 +27,10 @@ type Requirements struct {
 	// Inputs are the lines of the test's draws that the failure requires.
 	Inputs []string `json:"inputs,omitempty"`
 
+	// Request is the one whose exchange a fault has interrupted, without its values. Several kinds of faults
+	// can do that, with the same effect.
+	Request string `json:"request,omitempty"`
+
 	// Lock is the line that has acquired the lock of a deadlock. It is chance which goroutines then block
 	// behind that one, and which check notices.
 	Lock string `json:"lock,omitempty"`
@@ -39,6 +43,20 @@ type Requirements struct {
 
 // A Disturbance names a departure from an ideal machine or network, such as "packet loss".
 type Disturbance string
+
+// These disturbances are a part of any real run.
+const (
+	PacketLatency Disturbance = "packet latency"
+	DiskLatency   Disturbance = "disk latency"
+	Stall         Disturbance = "stall"
+	Quirk         Disturbance = "quirk"
+)
+
+// IsFaultFree reports whether the failure needs nothing that a healthy machine and network lack.
+func (r *Requirements) IsFaultFree() bool {
+	isFault := func(d Disturbance) bool { return d != PacketLatency && d != DiskLatency && d != Stall && d != Quirk }
+	return len(r.Faults) == 0 && !slices.ContainsFunc(slices.Concat(r.Disturbances, r.Suspects), isFault)
+}
 
 // endsLike reports whether two failures have one cause, whatever their messages are. Several kinds of
 // faults can damage the same write, so the line takes precedence over them. Without a line, neither
@@ -64,6 +82,11 @@ func (r *Requirements) IsSpecific() bool {
 	return r.Line != "" || needsOnlyInputs && !outage.MatchString(r.Error)
 }
 
+// SharesTrigger reports whether the faults of two causes hit the same update of a file, or the same request.
+func (r *Requirements) SharesTrigger(s *Requirements) bool {
+	return r.SharesLine(s) || r.Request != "" && r.Request == s.Request
+}
+
 // SharesLock reports whether two causes are the same deadlock.
 func (r *Requirements) SharesLock(s *Requirements) bool { return r.Lock != "" && r.Lock == s.Lock }
 
@@ -87,7 +110,7 @@ func (r *Requirements) compare(s *Requirements, kind event.FailureKind) Match {
 	switch {
 	case otherError || r.differsAt(s, point.CustomFaults):
 		return Different
-	case nested || r.SharesLine(s) && r.Error == s.Error:
+	case nested || r.SharesTrigger(s) && r.Error == s.Error:
 		return Same
 	case r.Unproven || s.Unproven:
 		return Unknown

@@ -88,14 +88,18 @@ func (s *Sorter) FaultFreeSeed(rep *report.Report) (seed uint64, ok bool) {
 		return 0, false
 	}
 	symptom := rep.Symptom()
-	for _, f := range s.findings {
-		needsNone := f.Cause != nil && len(f.Cause.Faults) == 0 && f.Saved == ""
-		if needsNone && f.Failure.Key == symptom.Key && f.Failure.Words() == symptom.Words() {
-			return f.Seed, true
+	diagnosed := map[uint64]*cause.Requirements{}
+	for _, f := range s.findingsByGroup()[s.nameOf(symptom)] {
+		if f.Saved == "" {
+			diagnosed[f.Seed] = f.Cause
 		}
 	}
 	for _, m := range s.groupOf(symptom).members {
-		if m.faults == 0 && (cause.Symptom{Wording: m.wording}).Words() == symptom.Words() {
+		isFree := m.faults == 0
+		if c := diagnosed[m.seed]; c != nil { // it may need a lost packet, which Chaos does not count
+			isFree = c.IsFaultFree()
+		}
+		if isFree && (cause.Symptom{Wording: m.wording}).Words() == symptom.Words() {
 			return m.seed, true
 		}
 	}

@@ -281,8 +281,13 @@ func (r *row) alternativesTo(shown *cause.Requirements) []*cause.Requirements {
 	}
 	listed := []*cause.Requirements{shown}
 	for _, f := range r.findings {
-		covers := func(c *cause.Requirements) bool { return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind) }
-		sameBug := f.Cause.SharesLine(shown) || f.Cause.SharesLock(shown)
+		covers := func(c *cause.Requirements) bool {
+			if len(c.Faults) == 0 && !c.IsFaultFree() { // its disturbances do not stand in for a fault
+				return c.List() == f.Cause.List()
+			}
+			return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind)
+		}
+		sameBug := f.Cause.SharesTrigger(shown) || f.Cause.SharesLock(shown)
 		if sameBug && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
 			listed = append(listed, f.Cause)
 		}

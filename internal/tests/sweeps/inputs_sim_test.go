@@ -3,8 +3,11 @@
 package sweeps
 
 import (
+	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -57,7 +60,41 @@ func writeTo(j *journal) {
 	j.head.Lock()
 }
 
+// retries sends two requests again until each has a response. Some of them must not be repeated.
+func retries(w *dst.World, unsafe ...string) {
+	var seen sync.Map
+	w.Host("shop")
+	w.Host("payments", func() error {
+		return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { //nolint:gosec // a test
+			if _, again := seen.LoadOrStore(r.URL.String(), true); again && slices.Contains(unsafe, r.URL.Path) {
+				w.Fatalf("an order was processed twice")
+			}
+			time.Sleep(200 * time.Millisecond)
+		}))
+	})
+	path, kinds := "/charge", dst.Partitions
+	if w.Seed()%2 == 0 {
+		path, kinds = unsafe[len(unsafe)-1], dst.Crashes
+	}
+	w.Chaos(dst.Chaos{Hosts: []string{"payments"}, Kinds: kinds, Until: 5 * time.Second})
+	w.Host("shop").Do(func() {
+		client := http.Client{Timeout: 300 * time.Millisecond}
+		for order := 0; order < 20; time.Sleep(100 * time.Millisecond) {
+			if response, err := client.PostForm(fmt.Sprint("http://payments", path, "?", order), nil); err == nil { //nolint:noctx // it has a timeout
+				_ = response.Body.Close()
+				order++
+			}
+		}
+	})
+}
+
 func init() {
+	child.Tests["one unsafe retry"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { retries(w, "/charge") }, dst.Seeds(20))
+	}
+	child.Tests["two unsafe retries"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { retries(w, "/charge", "/refund") }, dst.Seeds(20))
+	}
 	child.Tests["with or without a crash"] = func(t *testing.T) { dst.Run(t, withOrWithoutCrash, dst.Seeds(40)) }
 	child.Tests["one deadlock"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { deadlocks(w, false) }, dst.Seeds(8))
@@ -84,6 +121,13 @@ func TestDeadlockHasOneRow(t *testing.T) {
 	t.Parallel()
 	rowsOf(t, child.RunIn(t, t.TempDir(), "one deadlock", nil, diagnosed).Has(t), 1)
 	rowsOf(t, child.RunIn(t, t.TempDir(), "two deadlocks", nil, diagnosed).Has(t), 2)
+}
+
+func TestFaultsOfOneRequestShareRow(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "one unsafe retry", nil, diagnosed).Has(t, ", or ").HasNot(t, "without faults")
+	rowsOf(t, r, 1)
+	rowsOf(t, child.RunIn(t, t.TempDir(), "two unsafe retries", nil, diagnosed).Has(t), 2)
 }
 
 func TestSavedFailureKeepsSmallestInput(t *testing.T) {
