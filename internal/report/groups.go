@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"iter"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 )
@@ -35,6 +34,7 @@ type Group struct {
 
 	Alternatives []*cause.Requirements `json:"-"` // of the minimized seeds that need other faults than those of Cause
 	Saved        string                `json:"-"` // the saved failure whose diagnosis the row shows, or ""
+	Failure      event.Key             `json:"-"` // that has the message
 }
 
 // IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.
@@ -82,40 +82,6 @@ func (g *Group) Merge(other Group) {
 		g.Faults[kind] += n
 	}
 }
-
-// Table formats the distinct failures of a sweep, the new and the most frequent first.
-// Passing describes the seeds without a failure.
-func Table(groups []Group, passing Group) string {
-	const mostRows = 20
-	groups = slices.Clone(groups)
-	slices.SortStableFunc(groups, func(a, b Group) int {
-		return cmp.Or(falseFirst(!a.IsNew(), !b.IsNew()), cmp.Compare(b.Seeds, a.Seeds))
-	})
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "seeds\tminimized\tfailure\tfaults")
-	var messages []string
-	for _, g := range groups {
-		messages = append(messages, g.Message)
-	}
-	for _, g := range groups[:min(len(groups), mostRows)] {
-		message := g.mark() + brief(g.Message, messages)
-		fmt.Fprintf(w, "%5d\t%9s\t%s\t%s\n", g.Seeds, g.examples(), message, g.Requirement(passing))
-		for _, other := range g.Others {
-			fmt.Fprintf(w, "\t%9s\t%s\t\n", "also", brief(other, []string{g.Message}))
-		}
-	}
-	_ = w.Flush() // a Builder does not fail
-	if more := len(groups) - mostRows; more > 0 {
-		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
-	}
-	if slices.ContainsFunc(groups, func(g Group) bool { return g.Cause != nil && g.Seeds > uint64(len(g.Minimized)) }) {
-		b.WriteString("the other seeds of a row were assigned to it by their message, and may have other causes\n")
-	}
-	return padding.ReplaceAllString(b.String(), "\n")
-}
-
-var padding = regexp.MustCompile(` +\n`)
 
 // examples returns the saved failure or the minimized seeds, or else an example in parentheses.
 func (g Group) examples() string {

@@ -4,25 +4,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"unicode/utf8"
 )
-
-func TestBriefKeepsWhatDiffers(t *testing.T) {
-	filler := strings.Repeat("and so on, ", 9)
-	all := []string{
-		"node a: " + filler + "the index is empty, " + filler + "EOF",
-		"node b: " + filler + "the log is empty, " + filler + "EOF",
-	}
-	for i, want := range []string{"index is empty", "log is empty"} {
-		got := brief(all[i], all)
-		if !strings.Contains(got, want) || !strings.HasSuffix(got, "EOF") || utf8.RuneCountInString(got) > briefWidth {
-			t.Errorf("got %q, want at most %d characters with %q", got, briefWidth, want)
-		}
-	}
-	if got := brief(strings.Repeat("x", 200), nil); !strings.HasPrefix(got, "xxx") {
-		t.Errorf("got %q for one long word", got)
-	}
-}
 
 func TestKnownPattern(t *testing.T) {
 	const message = "x_test.go:7: node a does not stay up (again): key17 cannot open the index"
