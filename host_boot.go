@@ -15,6 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/journal"
@@ -410,9 +411,9 @@ func (s *status) noteLostLock() {
 }
 
 // suggestAllowPanics is called when a panic fails the seed. Some programs call panic in place of
-// os.Exit, which a fault would have excused.
+// os.Exit when they cannot reach a server, and a fault would have excused that exit.
 func (h *Host) suggestAllowPanics(e life.Ending) {
-	if !e.RuntimeError && h.circumstances(e).Exposure >= life.Recovery {
+	if cause.IsUnreachable(e.Text) && !e.RuntimeError && h.circumstances(e).Exposure >= life.Recovery {
 		h.w.out.Note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
 	}
 }
@@ -420,16 +421,28 @@ func (h *Host) suggestAllowPanics(e life.Ending) {
 // lastOutput returns the end of the host's output.
 func (h *Host) lastOutput() (out life.Output) {
 	var lines []string
-	h.w.out.Journal.Written(h.name, func(_ journal.Line, s string) { lines = append(lines, text.WithoutColors(s)) })
+	earlier := 0 // lines of earlier boots
+	h.w.out.Journal.Written(h.name, func(l journal.Line, s string) {
+		lines = append(lines, text.WithoutColors(s))
+		if l.At < sched.Epoch+int64(h.current.Booted()) {
+			earlier++
+		}
+	})
 	n := len(lines)
 	if n > 0 && h.server.Reason != nil {
 		out.Line = h.server.Reason(lines)
 		out.Words = cause.Gist(out.Line)
+		out.Quote = out.Line
 		out.Clause = fmt.Sprintf("; last output: %.300s", out.Line)
 	} else if n > 0 {
 		out.Line = lines[n-1]
 		out.Words = cause.LastWords(lines)
-		out.Clause = fmt.Sprintf("; last output: %.200q", out.Line)
+		out.Quote = errlog.Quote(out.Line)
+		if own := errlog.UpToExit(lines[earlier:]); len(own) > 0 {
+			out.Quote = errlog.Quote(own[len(own)-1])
+		}
+		out.Clause = fmt.Sprintf("; last output: %.200q", out.Quote)
+		out.FormerClause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}
 	if n > 1 {
 		out.Tail = strings.Join(lines[max(0, n-10):], "\n")

@@ -79,9 +79,7 @@ func (h *Host) notListening(protocol string, port uint16) event.Failure {
 	} else {
 		f.Message += fmt.Sprintf(" after %v; it listens on %s", listenTimeout, h.openPorts())
 	}
-	out := h.lastOutput()
-	f.Message += out.Clause
-	f.Detail = out.Tail
+	h.lastOutput().AddTo(&f)
 	return f
 }
 

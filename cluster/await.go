@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/errlog"
 )
 
 const (
@@ -135,12 +135,13 @@ func (c *Cluster[C]) abandon(m *member[C]) bool {
 
 // noticeExit reports an exit that the package has excused.
 func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
-	last := "none"
-	if output := outputOf(m.Host); len(output) > 0 {
-		last = output[len(output)-1].Text
+	var lines []string
+	for _, l := range m.Host.Output() {
+		lines = append(lines, l.Text)
 	}
-	if strings.HasPrefix(last, "\t") { // the end of a stack; the reason for the exit precedes it
-		last = cmp.Or(m.simulator().LastError(), last)
+	last := "none"
+	if lines = errlog.UpToExit(lines); len(lines) > 0 {
+		last = errlog.Quote(lines[len(lines)-1])
 	}
 	c.notice(notice.NodeExited, "last output of "+m.Name()+": "+last, circumstances)
 }

@@ -80,7 +80,7 @@ func (q *inquiry) addLastWords(v *report.Evidence, exit *event.Event) {
 		return e.Kind == event.Log && e.Host == exit.Host && exit.At-e.At < recent
 	})
 	for _, e := range last(lines, most) {
-		v.Details = append(v.Details, fmt.Sprintf("%s earlier, it had logged: %s", text.Span(exit.At-e.At), text.Shorten(errlog.Message(e.Text), 120)))
+		v.Details = append(v.Details, fmt.Sprintf("%s earlier, it had logged: %s", text.Span(exit.At-e.At), text.Shorten(errlog.Quote(e.Text), 120)))
 		v.Events = append(v.Events, e)
 	}
 }

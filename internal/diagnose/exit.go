@@ -3,11 +3,11 @@ package diagnose
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -30,18 +30,7 @@ func (q *inquiry) explainExits() {
 			return b.Kind == event.Boot && b.Host == e.Host && b.At > e.At && q.failure.At-b.At > longWait
 		})
 		if e.Fate == event.Aborted {
-			output := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.FD != 0 && strings.TrimSpace(o.Text) != "" })
-			// Other goroutines may log between an error and the exit.
-			if line := lastOf(filter(last(output, 10*maxOutput), looksLikeError)); line != nil && !slices.Contains(last(output, maxOutput), line) {
-				v.Details = []string{"earlier output: " + text.Shorten(line.Text, 200)}
-			}
-			for _, line := range last(output, maxOutput) {
-				label := "earlier output: "
-				if line == lastOf(output) {
-					label = "last output: "
-				}
-				v.Details = append(v.Details, label+text.Shorten(line.Text, 200))
-			}
+			v.Details = quoteOutput(life(q.run, e), e.Host)
 		}
 		files := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.File != "" })
 		if f := lastOf(files); f != nil && f.Error != "" && len(v.Details) == 0 && !q.covered(f) && f.Go == e.Go {
@@ -53,6 +42,27 @@ func (q *inquiry) explainExits() {
 	}
 }
 
-func looksLikeError(line *event.Event) bool {
-	return cause.LooksLikeError(line.Text)
+// quoteOutput returns the lines with which a host's output ends.
+func quoteOutput(events []*event.Event, host string) (details []string) {
+	var output []string
+	for _, e := range events {
+		if e.Host == host && e.FD != 0 {
+			output = append(output, e.Text)
+		}
+	}
+	output = errlog.UpToExit(output)
+	shown := last(output, maxOutput)
+	// Other goroutines may log between an error and the exit.
+	if !slices.ContainsFunc(shown, cause.LooksLikeError) {
+		errors := filter(last(output, 10*maxOutput), cause.LooksLikeError)
+		shown = slices.Concat(last(errors, 1), shown)
+	}
+	for i, line := range shown {
+		label := "earlier output: "
+		if i == len(shown)-1 {
+			label = "last output: "
+		}
+		details = append(details, label+text.Shorten(errlog.Quote(line), 200))
+	}
+	return details
 }

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -92,13 +93,19 @@ func (j *Journal) Text() string {
 	return render(d.entries)
 }
 
-// Excerpt renders the last n lines up to a virtual time.
+// Excerpt renders the last n lines up to a virtual time. It omits the stacks that hosts have printed.
 func (j *Journal) Excerpt(until int64, n int) string {
 	end := sort.Search(len(j.lines), func(i int) bool { return j.lines[i].At > until })
 	list := slices.DeleteFunc(slices.Clone(j.digest.entries), func(e entry) bool { return e.At > until })
-	for i := max(0, end-n); i < end; i++ {
-		list = append(list, j.entry(i))
+	var recent []entry
+	for i := end - 1; i >= 0 && len(recent) < n; i-- {
+		next := j.text(min(i+1, len(j.lines)-1))
+		if j.lines[i].FD == 0 || !errlog.IsStack(j.text(i), next) {
+			recent = append(recent, j.entry(i))
+		}
 	}
+	slices.Reverse(recent)
+	list = append(list, recent...)
 	return render(list[max(0, len(list)-n):])
 }
 

@@ -32,7 +32,7 @@ func DepartureOf(e *event.Event) Departure {
 	d := Departure{Host: e.Host, At: e.At, Text: e.What(), Stack: e.Stack, Event: e}
 	switch e.Kind {
 	case event.Log:
-		d.Text = "logs: " + errlog.Message(e.Text)
+		d.Text = "logs: " + errlog.Quote(e.Text)
 	case event.File:
 		d.Text = string(e.Op) + "s " + e.File
 	}

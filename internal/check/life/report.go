@@ -119,10 +119,22 @@ func (r *report) history() string {
 
 // An Output is the end of what a host has written.
 type Output struct {
-	Line   string // that explains an exit, usually the last
-	Words  string // see [cause.LastWords]
-	Clause string // quotes that line, for a failure's message
-	Tail   string // the last few lines, if there are several
+	Line  string // that identifies an exit, usually the last
+	Words string // see [cause.LastWords]
+	Quote string // the message that explains an exit
+	Tail  string // the last few lines, if there are several
+
+	Clause       string // has Quote, for a failure's message
+	FormerClause string // as earlier releases worded it, or "" if they did not differ
+}
+
+// AddTo adds the output to a failure.
+func (out Output) AddTo(f *event.Failure) {
+	if out.FormerClause != "" {
+		f.Former = cmp.Or(f.Former, f.Message) + out.FormerClause
+	}
+	f.Message += out.Clause
+	f.Detail += out.Tail
 }
 
 // Quote adds the process's last output to its report.
@@ -130,17 +142,16 @@ func (p *Process) Quote(out Output) { p.output = out }
 
 func (r *report) failure() event.Failure {
 	f := r.Failure
-	f.Message += r.process.output.Clause
-	f.Detail += r.process.output.Tail
+	r.process.output.AddTo(&f)
 	return f
 }
 
 // withOutput adds the process's last output to a notice.
 func (p *Process) withOutput(n notice.Notice) notice.Notice {
-	if p.output.Line == "" {
+	if p.output.Quote == "" {
 		return n
 	}
-	return n.Detailed("last output: " + p.output.Line)
+	return n.Detailed("last output: " + p.output.Quote)
 }
 
 // Examined notes that the test knows how the process ended.

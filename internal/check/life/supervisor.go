@@ -360,6 +360,9 @@ func (v *Service) looping() bool {
 	return p.End == nil && !serves && !p.stayedUp(0)
 }
 
+// Booted returns the time at which the process started.
+func (p *Process) Booted() time.Duration { return p.booted }
+
 // Restarting reports whether the process has ended, and its service is about to restart.
 func (p *Process) Restarting() bool { return p.Verdict.Host == Restart }
 

@@ -170,9 +170,7 @@ func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal, ga
 	}
 	f := c.failure("failed stop of "+h.String(), "host %s did not stop cleanly after %s: %s", h.String(), h.StopSignal(), how)
 	if f.Kind, f.Host = event.EarlyExit, h.String(); b.End.Err == nil {
-		out := h.LastOutput()
-		f.Message += out.Clause
-		f.Detail = out.Tail
+		h.LastOutput().AddTo(&f)
 	}
 	c.w.facts.FailedStop = &f
 	return &f

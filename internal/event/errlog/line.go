@@ -66,11 +66,16 @@ func parse(line string) (r record, message string) {
 // Message returns a line of a log without its time, level and fields, apart from errors. It returns "" for
 // a line of a stack trace.
 func Message(line string) string {
-	if strings.TrimSpace(line) == "" || line[0] == '\t' || inStack(line) {
+	if inTrace(line) {
 		return ""
 	}
 	_, message := parse(line)
 	return message
+}
+
+// inTrace reports whether a line is blank, or belongs to a stack trace.
+func inTrace(line string) bool {
+	return strings.TrimSpace(line) == "" || line[0] == '\t' || inStack(line)
 }
 
 // LastError returns the message of the last error among the final lines of a process, or "". Other
@@ -106,6 +111,9 @@ type record struct {
 	errors  string // each after ": "
 	alarms  string // the other fields that may report trouble, each after ": "
 	loose   string // the text outside fields
+
+	levelName string // as the line spells it, if it is a known one
+	fields    string // those that are not among the above or in the header, each as " key=value"
 }
 
 func parseFields(line string) (r record) {
@@ -122,7 +130,7 @@ func parseFields(line string) (r record) {
 			continue
 		}
 		end := valueLen(after, isJSON)
-		r.set(strings.ToLower(strings.TrimPrefix(key, "@")), unquote(after[:end]))
+		r.set(strings.ToLower(strings.TrimPrefix(key, "@")), after[:end])
 		rest, inJSON = after[end:], inJSON || isJSON
 	}
 	r.loose = loose.String()
@@ -131,19 +139,28 @@ func parseFields(line string) (r record) {
 
 func inToken(c rune) bool { return !strings.ContainsRune(" \t,{", c) }
 
-func (r *record) set(key, value string) {
+func (r *record) set(key, literal string) {
+	value := unquote(literal)
 	absent := value == "" || hasWord("<nil> nil null false 0", value)
 	switch {
 	case hasWord("level lvl severity", key):
 		name, _, _ := strings.Cut(value, "+") // as in slog's WARN+2
-		r.level = cmp.Or(r.level, levelOf(name))
+		if r.level == unknown && levelOf(name) != unknown {
+			r.level, r.levelName = levelOf(name), name
+		}
+		return
 	case hasWord("msg message", key):
 		r.message = cmp.Or(r.message, value)
+		return
 	case absent:
 	case strings.HasSuffix(key, "err") || strings.HasSuffix(key, "error"):
 		r.errors += ": " + value
+		return
 	case alarming(key) || alarming(value):
 		r.alarms += ": " + key + " " + value
+	}
+	if !hasWord("time ts timestamp source caller stacktrace", key) {
+		r.fields += " " + key + "=" + literal
 	}
 }
 
@@ -194,7 +211,7 @@ func cutHeader(s string) (l level, message string) {
 		return unknown, ""
 	}
 	first := words[0]
-	if len(first) == 5 && strings.Contains("IWEF", first[:1]) && strings.Trim(first[1:], "0123456789") == "" { // glog
+	if isGlog(first) {
 		if l = severe; first[0] == 'I' {
 			l = routine
 		}
@@ -236,6 +253,11 @@ func levelIn(word string, first, column bool) level {
 		return l
 	}
 	return unknown
+}
+
+// isGlog reports whether a word is the level and date with which glog and klog start a line.
+func isGlog(word string) bool {
+	return len(word) == 5 && strings.Contains("IWEF", word[:1]) && strings.Trim(word[1:], "0123456789") == ""
 }
 
 // isRedis reports whether a word is the process ID and role with which Redis starts a line.

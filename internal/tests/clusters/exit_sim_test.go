@@ -13,7 +13,7 @@ import (
 )
 
 func TestNoticeOfAnExitQuotesThePanic(t *testing.T) {
-	testbin.ExpectNotice(t, "last output of c: no peers")
+	testbin.ExpectNotice(t, "last output of c: panic: no peers")
 	passes(t, func(w *dst.World) {
 		var panicked atomic.Bool
 		spec := idleSpec(3)
