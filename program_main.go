@@ -310,10 +310,14 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 	ending.RuntimeError = crash.Fatal && !aborted || panics.ClassOfText(crash.Message) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
-		w.status.fail(event.Failure{
+		f := event.Failure{
 			Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
 			Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,
-		})
+		}
+		if !ending.RuntimeError {
+			panics.OmitLogger(&f)
+		}
+		w.status.fail(f)
 	}
 	if !p.Child() {
 		h.end(ending)

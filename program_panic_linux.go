@@ -3,6 +3,7 @@
 package dst
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"runtime/debug"
@@ -61,7 +62,10 @@ func panicked(v any, fatal bool) {
 	value := last
 	if nested {
 		value = fmt.Sprint(first)
+	} else {
+		first = v
 	}
+	message := cmp.Or(panics.RecordMessage(first), value)
 	stack := cutStack(whole)
 	sched.Enter()
 	h, p := hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
@@ -78,14 +82,22 @@ func panicked(v any, fatal bool) {
 		f = failure(value, event.ProgramStack(firstStack))
 		failures = slices.Insert(failures, 0, f)
 	}
+	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + message}
+	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit || panics.ClassOfText(last) != panics.Explicit
+	// Only the copies in failures change, since baselines of hunts hold f.
+	if message != value {
+		failures[0] = failure(message, f.Stack)
+		failures[0].Former = f.Message
+	}
+	if !ending.RuntimeError {
+		panics.OmitLogger(&failures[0])
+	}
 	w.panics.Judge()
 	if h == nil {
 		w.panics.Fail(failures...)
 		w.status.stop()
 		leave(true)
 	}
-	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + value}
-	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit || panics.ClassOfText(last) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
 		w.panics.Fail(failures...)
@@ -96,7 +108,7 @@ func panicked(v any, fatal bool) {
 	}
 	goroutine, _, _ := strings.Cut(whole, "\n")
 	f.Message = says + ": " + value
-	write(2, f.Message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
+	write(2, says+": "+message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
 	sched.Enter()
 	w.panics.End()
 	if p != nil {

@@ -188,6 +188,9 @@ func (t *Tracker) abandon(u *unwinding, reason string) {
 	if u != nil && !u.recovered && t.counts(u) {
 		u.judged = true
 		stack := event.ProgramStack(u.stack)
+		if !u.isRuntimeError() {
+			stack = belowLogger(stack)
+		}
 		t.fail(u, event.Failure{
 			Kind: event.Panic, Host: t.world.HostName(u.process), Name: event.Shape(u.text),
 			Message: fmt.Sprintf("%s panicked: %s (%s)", u.subject, u.text, reason),
