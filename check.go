@@ -230,7 +230,14 @@ func (c *checks) doubtRecovery(goal string, waited time.Duration) {
 	if waited < long || c.w.faults.chaos == nil || c.w.faults.chaos.Count(chaos.Kinds(BlackHoles)) == 0 {
 		return
 	}
-	c.w.warn(notice.SlowRecovery.With(goal, long))
+	advice := ""
+	switch began := c.w.sw.Elapsed() - waited; {
+	case !c.w.out.Cluster:
+		advice = "; if it should notice sooner, give Eventually less time than that"
+	case began < long/2: // the limit is for the whole run, so it would fail any seed of a long test
+		advice = "; if it should notice sooner, dst.Limit(10*time.Minute) makes such seeds fail"
+	}
+	c.w.warn(notice.SlowRecovery.With(goal, long, advice))
 }
 
 // watchOvertime fails the seed if the calling goroutine stays in [World.Eventually] for too long after

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
@@ -103,6 +104,8 @@ func (c *checks) blameWait(hang event.Failure) event.Failure {
 	f.Waited = c.w.sw.Elapsed() - p.start
 	f.Message = fmt.Sprintf("%v: %q still false after %s, at the run's limit of %v: %v", f.Place, p.name, text.Span(f.Waited), hang.Waited, p.last)
 	f.Former = hang.Message
-	f.Advice = fmt.Sprintf("the check would wait for %v; to allow that, raise dst.Limit", p.within)
+	if f.Waited < limit.TCPGivesUp { // after that, the service is more likely stuck than slow
+		f.Advice = fmt.Sprintf("the check would wait for %v; if recovery may take that long, raise dst.Limit", p.within)
+	}
 	return f
 }

@@ -52,7 +52,7 @@ var (
 // The checks Recovers and Stops.
 var (
 	SlowRecovery = define("slow-recovery", Doubt,
-		"%q took over %v after a black hole, so the service may rely on TCP to give up; if it should notice sooner, dst.Limit(10*time.Minute) makes such seeds fail")
+		"%q took over %v after a black hole, so the service may rely on TCP to give up%s")
 	NarrowedMix = define("narrowed-mix", Doubt,
 		"without the other operations, %s cannot be checked (set Workload.FixedMix if that is by design): %s")
 	StuckAfterMix = define("stuck-after-mix", Doubt,
@@ -109,7 +109,7 @@ var (
 	OracleTooSlow = define("oracle-too-slow", Doubt,
 		"the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys")
 	OracleWaitCutShort = define("oracle-wait-cut-short", Doubt,
-		"hosts that poll cut the wait for repeated effects short; after the workload, sleep for %v, or until leases have expired")
+		"hosts that poll cut the wait for repeated effects short; if the service may repeat an effect much later, sleep for %v after the workload")
 	ExperimentLeftOut = define("experiment-left-out", Doubt,
 		"%s skipped %s to save time, and no seed ran it; to run it, add a seed such as 1, 41 or 81")
 	NoFaults = define("no-faults", Doubt,

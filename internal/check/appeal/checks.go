@@ -275,5 +275,8 @@ func isStall(f *event.Failure) bool { return f.Kind == event.TimedOut || f.Kind 
 
 // gist returns a failure's message without what differs between seeds.
 func gist(f *event.Failure) string {
+	if f.Kind == event.Runaway && f.Name == "" { // its numbers are those of a limit
+		return f.Identity()
+	}
 	return text.WithoutNumbers(strings.TrimPrefix(f.Identity(), f.Place.String()+": "))
 }

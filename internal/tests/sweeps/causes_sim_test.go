@@ -240,6 +240,11 @@ func init() {
 			w.Eventually("views converge", 23*time.Minute, func() error { return errors.New("a lacks d") })
 		}, dst.Limit(10*time.Minute))
 	}
+	child.Tests["stuck"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Eventually("views converge", 3*time.Hour, func() error { return errors.New("a lacks d") })
+		}, dst.Limit(2*time.Hour))
+	}
 	child.Tests["polled"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			polls := make(chan int)
@@ -393,6 +398,7 @@ func TestRerunsWaitBriefly(t *testing.T) {
 func TestLimitNamesPendingCheck(t *testing.T) {
 	r := child.Run(t, "pending", "-dst.seed=1").Has(t, `"views converge" still false after`, "limit of 10m", "a lacks d", "raise dst.Limit")
 	r.HasNot(t, "made before dst.Run", "goroutine 1")
+	child.Run(t, "stuck", "-dst.seed=1").Has(t, "limit of 2h").HasNot(t, "raise dst.Limit")
 }
 
 func TestFailedWaitShowsLastProgress(t *testing.T) {
