@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/errlog"
 )
 
 // A Diagnosis says why a run failed. Except for Inevitable, everything in it is about one run: the
@@ -172,18 +172,21 @@ func (d *Diagnosis) Lines(n int) []string {
 	fresh := slices.DeleteFunc(slices.Clone(d.Departures), func(x Departure) bool {
 		return x.Echo || slices.ContainsFunc(d.Evidence, func(v Evidence) bool { return slices.Contains(v.Events, x.Event) })
 	})
-	const scriptLines = 16
-	return append(d.lines(n, departureLines(fresh[:min(len(fresh), FewDepartures)], width)), d.script(scriptLines)...)
+	lines := d.lines(n, departureLines(fresh[:min(len(fresh), FewDepartures)], width))
+	if d.ScenarioSeed == nil && len(d.Replay) > 0 { // its lines are for pasting, and explain nothing
+		return append(lines, "the report has a dst.Replay, to run this failure as one test")
+	}
+	return append(lines, d.script()...)
 }
 
 // FullLines is like Lines, for a file.
 func (d *Diagnosis) FullLines() []string {
 	const lines, width = 200, 400
-	return append(d.lines(lines, departureLines(d.Departures, width)), d.script(math.MaxInt)...)
+	return append(d.lines(lines, departureLines(d.Departures, width)), d.script()...)
 }
 
-// script formats the Go lines that reproduce the failure, unless they are more than most.
-func (d *Diagnosis) script(most int) []string {
+// script formats the Go lines that reproduce the failure.
+func (d *Diagnosis) script() []string {
 	title := "to run this failure as one test, pass to dst.Run:"
 	source := d.Replay
 	switch {
@@ -192,8 +195,6 @@ func (d *Diagnosis) script(most int) []string {
 		source = d.Scenario
 	case len(source) == 0:
 		return nil
-	case len(source) > most:
-		return []string{fmt.Sprintf("the report has a dst.Replay of %d lines, to run this failure as one test", len(source))}
 	}
 	lines := []string{title}
 	for _, line := range source {
@@ -271,8 +272,11 @@ func (d *Diagnosis) Subject() string {
 func (d *Diagnosis) rows(n int) (rows []string) {
 	shown := d.Timeline[:min(n, len(d.Timeline))]
 	label := func(e *event.Event) string {
-		if e.Kind == event.Check {
-			return "fails: " + text.Shorten(text.FirstLine(strings.TrimPrefix(e.Text, e.Line+": ")), 54)
+		switch e.Kind {
+		case event.Check:
+			return "fails: " + text.Shorten(text.FirstLine(strings.TrimPrefix(readable(e.Text), e.Line+": ")), 54)
+		case event.Log: // it also has the room of the source line
+			return text.Shorten(errlog.Quote(text.FirstLine(e.Text)), 90)
 		}
 		return strings.TrimSuffix(e.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
 	}
@@ -282,8 +286,9 @@ func (d *Diagnosis) rows(n int) (rows []string) {
 		label string
 	}
 	var list, arrivals []row
-	for _, e := range d.Run.Events {
-		if !slices.Contains(shown, e) {
+	for i, e := range d.Run.Events {
+		next := d.Run.Events[min(i+1, len(d.Run.Events)-1)]
+		if !slices.Contains(shown, e) || e.FD != 0 && errlog.IsStack(e.Text, next.Text) {
 			continue
 		}
 		late := d.arrivesLate(e, shown)

@@ -25,10 +25,13 @@ const (
 )
 
 // Blocks formats the reports of a test. Those shown in full come last, to stay on the screen.
+// Reports with one symptom are often about one bug, so only that with the most seeds is among them.
 func Blocks(reports []*Report) string {
 	var summaries, blocks []string
 	for _, r := range reports {
-		if r.Printed || len(blocks) == fullBlocks {
+		outnumbers := func(other *Report) bool { return len(other.Seeds) > len(r.Seeds) && other.Symptom() == r.Symptom() }
+		isVariant := r.Saved == "" && slices.ContainsFunc(reports, outnumbers)
+		if r.Printed || isVariant || len(blocks) == fullBlocks {
 			summaries = append(summaries, r.abstract()+"\n")
 		} else {
 			blocks = append(blocks, r.Block()+"\n")
@@ -43,6 +46,11 @@ func (r *Report) abstract() string {
 	b.add("", indent(r.panicStack()))
 	if r.Diagnosis != nil {
 		b.add("", text.OneLine(r.Diagnosis.Headline))
+	}
+	if !r.Printed {
+		b.add("rerun: ", r.Rerun)
+	}
+	if r.Diagnosis != nil {
 		b.add("continue minimizing: ", r.Continue)
 		b.add("set aside: ", strings.Join(r.SetAside, " or "))
 		b.add("report: ", r.File)
@@ -67,24 +75,28 @@ func (r *Report) Block() string {
 	b.add("", indent(r.detail()))
 	failures := r.Described()
 	b.add("", failures[0].Advice)
-	shown := []string{failures[0].Message}
+	shown := []event.Failure{failures[0]}
 	var causes cause.Set
 	for _, f := range failures {
 		most := listedFailures
 		if causes.Add(f) {
 			most = listedCauses
 		}
-		if len(shown) >= most || slices.Contains(shown, f.Message) {
+		differsOnlyInValues := func(g event.Failure) bool {
+			return g.Message == f.Message || g.Host == f.Host && cause.Of(&g) == cause.Of(&f)
+		}
+		if len(shown) >= most || slices.ContainsFunc(shown, differsOnlyInValues) {
 			continue
 		}
-		shown = append(shown, f.Message)
+		shown = append(shown, f)
+		message := head(readable(f.Message), listedFailures)
 		switch {
 		case f.Kind == event.Race: // its time is unknown
-			b.add("also: ", head(f.Message, listedFailures))
+			b.add("also: ", message)
 		case timed:
-			b.add("then at "+text.Seconds(f.At)+": ", head(f.Message, listedFailures))
+			b.add("then at "+text.Seconds(f.At)+": ", message)
 		default:
-			b.add("then: ", head(f.Message, listedFailures))
+			b.add("then: ", message)
 		}
 		if f.Kind == event.Panic {
 			b.add("", indent(stackLines(f)))
@@ -157,7 +169,20 @@ func stackLines(f event.Failure) (lines string) {
 }
 
 func (r *Report) title(timed bool) string {
-	return r.titled(head(r.Described()[0].Message, messageLines), timed)
+	return r.titled(head(readable(r.Described()[0].Message), messageLines), timed)
+}
+
+// readable returns a message without the layout and the trace of package testify.
+func readable(message string) string {
+	a, ok := event.ParseAssertion(message)
+	if !ok {
+		return message
+	}
+	start := strings.TrimSpace(a.Before)
+	if remark := strings.TrimSpace(a.Remark); remark != "" { // a long diff would hide it
+		start += " " + remark + ":"
+	}
+	return strings.TrimSpace(start + " " + a.Error)
 }
 
 func (r *Report) titled(message string, timed bool) string {
@@ -194,10 +219,17 @@ func (r *Report) Text(o *trial.Outcome) string {
 	b.add("rerun: ", r.Rerun)
 	b.add("packets: ", r.Packets)
 	b.add("page: ", r.Page)
+	b.add("\nnotes:\n", indent(strings.Join(r.Notes, "\n")))
+	for _, hint := range r.Hints {
+		b.add("possibly unrelated, ", hint.Text())
+	}
 	if d := r.Diagnosis; d != nil {
 		b.add("\ndiagnosis:\n", indent(strings.Join(d.FullLines(), "\n")))
 		if d.Minimized {
 			b.add("\nthe minimized run failed at "+text.Seconds(d.Failure.At)+": ", d.Failure.Message)
+			for _, f := range d.Later {
+				b.add("then: ", f.Message)
+			}
 		}
 		b.add("\nstacks of that run:\n", formatStacks(d.stacks()))
 	}

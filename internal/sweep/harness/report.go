@@ -24,7 +24,7 @@ import (
 
 const (
 	maxReports = 100 // of a test, and failed seeds that get a report file
-	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
+	maxListed  = 1   // failed seeds whose subtests and logs are shown without -v, unless a failure is new
 
 	diagnosisLines = 10
 	expectedLines  = 8 // for the diagnosis of an expected failure

@@ -34,7 +34,11 @@ func init() {
 func TestReportHasReplay(t *testing.T) {
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "lost entry", nil, "-dst.shrink=1m").Has(t, "durability violated").HasNot(t, "w.Chaos", "w.At(")
-	call := regexp.MustCompile("dst.Replay\\((\\d+), `([^`]*)`\\)").FindStringSubmatch(r.Out)
+	file := regexp.MustCompile(`report: (\S+)\n +page: `).FindStringSubmatch(r.Out)
+	if file == nil {
+		t.Fatalf("no diagnosis names its report:\n%s", r.Out)
+	}
+	call := regexp.MustCompile("dst.Replay\\((\\d+), `([^`]*)`\\)").FindStringSubmatch(child.ReadFile(t, file[1]))
 	if call == nil {
 		t.Fatalf("the report has no call of Replay:\n%s", r.Out)
 	}

@@ -50,5 +50,6 @@ func TestOfferedScenarioReproduces(t *testing.T) {
 }
 
 func TestScenarioThatDoesNotReproduce(t *testing.T) {
-	saveFailure(t, "needs Chaos", "dst.Replay(", " do crash on kv ")
+	r := child.RunIn(t, t.TempDir(), "needs Chaos", []string{"DST_SHRINK=1m"}, "-test.failfast")
+	r.Has(t, "the report has a dst.Replay").HasNot(t, "dst.Replay(").Reports(t, "dst.Replay(", " do crash on kv ")
 }

@@ -13,6 +13,13 @@ import (
 )
 
 func init() {
+	child.Tests["asserts"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("db", func() error { select {} }).Crash()
+			w.Host("api", func() error { panic("the index is out of order") }).RestartPolicy(dst.RestartAlways)
+			time.Sleep(time.Second)
+		}, dst.Seeds(1))
+	}
 	child.Tests["panics"] = func(t *testing.T) {
 		healthy, unchecked := os.Getenv("HEALTHY") != "", os.Getenv("UNCHECKED") != ""
 		dst.Run(t, func(w *dst.World) {
@@ -32,10 +39,11 @@ func init() {
 	}
 }
 
-// Only a deliberate panic during a fault may be a program's way to exit.
+// Only a deliberate panic for lack of a server, during a fault, may be a program's way to exit.
 func TestPanicDuringFaultSuggestsAllowPanics(t *testing.T) {
 	const hint = "dst.AllowPanics()"
-	child.Run(t, "panics").Has(t, "host api panicked: dial tcp", hint)
+	child.Run(t, "panics").Has(t, "host api panicked: dial tcp", hint).Reports(t, hint)
 	child.RunEnv(t, "panics", []string{"HEALTHY=1"}).Has(t, "host api panicked: dial tcp").HasNot(t, hint)
 	child.RunEnv(t, "panics", []string{"UNCHECKED=1"}).Has(t, "nil pointer").HasNot(t, hint)
+	child.Run(t, "asserts").Has(t, "out of order").HasNot(t, hint)
 }

@@ -47,9 +47,9 @@ func TestRepeatedFailuresAreCounted(t *testing.T) {
 	}
 }
 
-func TestOnlyFirstFailedSeedsAreListed(t *testing.T) {
-	child.Run(t, "many-errors").Has(t, "set up", "log of 3.", "TestChild/seed=3 ", "log of 50.", "TestChild/seed=50 ", "60 of 60 seeds failed").
-		HasNot(t, "log of 4.", "TestChild/seed=4 ", "TestChild/seed=51 ")
+func TestOnlyFirstSeedOfFailureIsListed(t *testing.T) {
+	child.Run(t, "many-errors").Has(t, "set up", "log of 1.", "TestChild/seed=1 ", "log of 50.", "TestChild/seed=50 ", "60 of 60 seeds failed").
+		HasNot(t, "log of 2.", "TestChild/seed=2 ", "TestChild/seed=51 ")
 }
 
 func TestGapIsListedOnce(t *testing.T) {

@@ -158,7 +158,7 @@ func init() {
 
 // Many failures stay readable: all seeds are named, few in full.
 func TestManyFailures(t *testing.T) {
-	r := child.Run(t, "many", "-test.v").Has(t, "seed 1 failed", "and 27 more failures", "seed 200 failed", "-dst.seed=200\n")
+	r := child.Run(t, "many", "-test.v").Has(t, "seed 1 failed", "and 29 more failures", "seed 200 failed", "-dst.seed=200\n")
 	if n := strings.Count(r.Out, "chatter"); n != 1 {
 		t.Errorf("output is shown of %d seeds", n)
 	}

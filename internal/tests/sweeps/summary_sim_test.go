@@ -36,7 +36,7 @@ func TestSummary(t *testing.T) {
 
 func TestExplanationIsOnLastScreen(t *testing.T) {
 	t.Parallel()
-	for v, want := range map[string]int{"false": 3, "true": 200, "test2json": 200} {
+	for v, want := range map[string]int{"false": 1, "true": 200, "test2json": 200} {
 		r := newProject(t, "many").run("-test.v="+v).Has(t).HasNot(t, "output.go:", "harness.go:", "cause.go:")
 		if n := strings.Count(r.Out, "--- FAIL: TestChild/seed="); n != want {
 			t.Errorf("-v=%s: %d subtests failed, want %d", v, n, want)

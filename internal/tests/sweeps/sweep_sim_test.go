@@ -304,6 +304,11 @@ func init() {
 	on("fail-host", func(t *testing.T, w *dst.World) { w.Host("a").Do(func() { t.Fatalf("value %d is bad", w.Seed()) }) })
 	on("fail-body", func(t *testing.T, w *dst.World) { t.Fatalf("value %d is bad", w.Seed()) })
 	on("fail-error", func(t *testing.T, w *dst.World) { t.Errorf("value %d is bad", w.Seed()) })
+	on("fail-late", func(t *testing.T, w *dst.World) {
+		if w.Seed() > 5 {
+			t.Fatalf("value %d is bad", w.Seed())
+		}
+	})
 	on("fail-exit", func(t *testing.T, w *dst.World) { runtime.Goexit() })
 	child.Tests["on-skip-all"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { t.Skip("not here") })
@@ -319,7 +324,7 @@ func TestSkipAndFail(t *testing.T) {
 	}
 	child.Run(t, "on-skip-all", "-test.v").Passes(t).Says(t, "--- SKIP: TestChild (", "--- SKIP: TestChild/seed=5")
 	for _, name := range []string{"fail-host", "fail-body", "fail-error"} {
-		child.Run(t, "on-"+name).Has(t, "value 2 is bad", "value 4 is bad", "seed 2 failed", "same check: 2, 4\n", "after Run: false true").
+		child.Run(t, "on-"+name).Has(t, "value 2 is bad", "seed 2 failed", "same check: 2, 4\n", "after Run: false true").
 			HasNot(t, "seed 1 failed", "seed 3 failed", "seed 5 failed")
 	}
 	child.Run(t, "on-fail-exit").Has(t, "seed 2 failed", "same check: 2, 4\n", "body ended early", "after Run: false true").HasNot(t, "seed 3 failed")
@@ -328,7 +333,7 @@ func TestSkipAndFail(t *testing.T) {
 // Beyond the default seeds, a passing seed needs no subtest. The others still have theirs.
 func TestSubtestsBeyondDefaultSeeds(t *testing.T) {
 	const seeds, alone = "-dst.seeds=9", "-dst.workers=0"
-	child.Run(t, "on-fail-body", seeds, alone).Has(t, "--- FAIL: TestChild/seed=6 ", "4 of 9 seeds failed", "after Run: false true").HasNot(t, "seed=7")
+	child.Run(t, "on-fail-late", seeds, alone).Has(t, "--- FAIL: TestChild/seed=6 ", "2 of 9 seeds failed", "after Run: false true").HasNot(t, "seed=7")
 	child.Run(t, "on-skip-body", seeds, alone).Passes(t).Says(t, "after Run: false false")
 	child.Run(t, "on-skip-body", seeds, alone, "-test.v").Passes(t).Says(t, "--- PASS: TestChild/seed=7", "--- SKIP: TestChild/seed=8")
 	child.Run(t, "on-fail-body", seeds, alone, "-test.skip=TestChild/seed=[2468]").Passes(t)
