@@ -136,7 +136,7 @@ func (c *Cluster[C]) abandon(m *member[C]) bool {
 // noticeExit reports an exit that the package has excused.
 func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
 	var lines []string
-	for _, l := range m.Host.Output() {
+	for _, l := range m.Output() {
 		lines = append(lines, l.Text)
 	}
 	last := "none"

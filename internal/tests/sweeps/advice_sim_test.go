@@ -21,7 +21,7 @@ func TestSlowRecoverySuggestsShorterWait(t *testing.T) {
 			client := http.Client{Timeout: time.Second}
 			for range 100 {
 				if resp, err := client.Get("http://server"); err == nil {
-					resp.Body.Close()
+					_ = resp.Body.Close()
 				}
 				time.Sleep(100 * time.Millisecond)
 			}
