@@ -373,6 +373,7 @@ func (s *Sorter) summary(r *row) report.Group {
 			sum.Mildest = rep.Seed
 		}
 	}
+	sum.Failure = lead.symptoms[0].Key
 	for _, g := range r.groups {
 		switch {
 		case g != lead:
