@@ -33,6 +33,7 @@ func processPatches() []Patch {
 		}},
 		{File: "runtime/traceback.go", Edits: []Edit{
 			{In: "func printArgs(", Find: "\tliveInfo := funcdata(f, abi.FUNCDATA_ArgLiveInfo)\n", Replace: "\tif p[0] != abi.TraceArgsEndSeq && dstNoArgs() {\n\t\tprint(\"...\")\n\t\treturn\n\t}\n$0"},
+			{In: "func printcreatedby(", Find: "gp.parentGoid", Replace: "dstParentGoid(gp)"},
 			// A return address may belong to the next line, or to another inlined function.
 			{In: "func printAncestorTraceback(", Find: "printAncestorTracebackFuncInfo(f, pc)", Replace: "printAncestorTracebackFuncInfo(f, pc-1)"},
 		}},

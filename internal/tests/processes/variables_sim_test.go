@@ -16,6 +16,7 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -179,6 +180,32 @@ func TestStackHasNoAddresses(t *testing.T) {
 				}
 			}(here)
 		})
+	})
+}
+
+// The goroutines that start the body and restart a host are outside the world, and the runtime numbers
+// them differently in each run.
+func TestStackHasNoRealGoroutineNumbers(t *testing.T) {
+	realNumber := regexp.MustCompile(`goroutine \d{1,9}\b`)
+	dst.Run(t, func(w *dst.World) {
+		check := func() {
+			if stack := debug.Stack(); realNumber.Match(stack) {
+				t.Errorf("the stack differs between runs:\n%s", stack)
+			}
+		}
+		check()
+		boots := 0
+		w.Host("a", func() error {
+			check()
+			if boots++; boots == 1 {
+				return nil
+			}
+			select {}
+		}).RestartPolicy(dst.RestartAlways)
+		time.Sleep(time.Minute)
+		if boots != 2 {
+			w.Failf("the host has booted %d times, want 2", boots)
+		}
 	})
 }
 
