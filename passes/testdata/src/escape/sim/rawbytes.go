@@ -39,3 +39,15 @@ func comparable(seed maphash.Seed, k cacheKey, p plainKey) uint64 {
 	return maphash.Comparable(seed, k) + // want `hashes an address`
 		maphash.Comparable(seed, p)
 }
+
+func text(k *cacheKey) string {
+	return unsafe.String((*byte)(unsafe.Pointer(k)), unsafe.Sizeof(*k)) // want `raw bytes of cacheKey`
+}
+
+func textTwin(k *plainKey) string {
+	return unsafe.String((*byte)(unsafe.Pointer(k)), unsafe.Sizeof(*k))
+}
+
+func slicedTwin(k plainKey) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(&k)), unsafe.Sizeof(k))
+}
