@@ -55,6 +55,8 @@ type (
 
 		Inspector *inspector // set by the world
 
+		TracedStep func(i int) (text string, stack []uintptr) // of the world's trace; set by Record
+
 		ObserveDraws    func(hook.DrawObserver)           // set by the world; called before Run
 		ObserveAccesses func(*World, hook.AccessObserver) // likewise
 

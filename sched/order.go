@@ -31,15 +31,11 @@ func (t *Trace) Order(ignored func(function string) bool) uint64 {
 
 // function returns the innermost function of a stack that is not the runtime's, or "".
 func (t *Trace) function(stack int32) string {
-	pcs := t.stacks[stack]
-	n := 0
-	for n < len(pcs) && pcs[n] != 0 {
-		n++
-	}
-	if n == 0 {
+	pcs := t.stack(stack)
+	if len(pcs) == 0 {
 		return ""
 	}
-	for frames := runtime.CallersFrames(pcs[:n]); ; {
+	for frames := runtime.CallersFrames(pcs); ; {
 		f, more := frames.Next()
 		if !strings.HasPrefix(f.Function, "runtime.") || !more {
 			return f.Function

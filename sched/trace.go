@@ -3,8 +3,11 @@ package sched
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A Step is one entry of a trace.
@@ -40,6 +43,7 @@ func (w *World) Record() {
 	w.trace = &Trace{known: map[[stackDepth]uintptr]int32{}, stacks: make([][stackDepth]uintptr, 1)}
 	w.trace.known[[stackDepth]uintptr{}] = 0
 	w.trace.names = w.nameOf
+	hook.Of(w).TracedStep = w.trace.step
 	w.rt.rec = make([]rtStep, traceBuffer)
 }
 
@@ -141,17 +145,25 @@ func (t *Trace) line(i int) string {
 	return strings.TrimSpace(fmt.Sprintf("%-14v host %s%s %v %s", at, host, g, s.Kind, what))
 }
 
+// step returns the line and the stack of a step.
+func (t *Trace) step(i int) (string, []uintptr) { return t.line(i), t.stack(t.Steps[i].stack) }
+
+// stack returns a recorded stack, which may be empty.
+func (t *Trace) stack(id int32) []uintptr {
+	stack := t.stacks[id][:]
+	if n := slices.Index(stack, 0); n >= 0 {
+		return stack[:n]
+	}
+	return stack
+}
+
 // stackText renders a recorded stack; "" if there is none.
 func (t *Trace) stackText(id int32) string {
-	stack := t.stacks[id]
-	n := 0
-	for n < len(stack) && stack[n] != 0 {
-		n++
-	}
-	if n == 0 {
+	stack := t.stack(id)
+	if len(stack) == 0 {
 		return ""
 	}
-	return formatFrames(runtime.CallersFrames(stack[:n]))
+	return formatFrames(runtime.CallersFrames(stack))
 }
 
 // detail renders a step with its stack. A step without one, such as an event, gets the stack of
