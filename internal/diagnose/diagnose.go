@@ -53,7 +53,7 @@ func (*PostponedError) Error() string { return "the run still has too many fault
 
 // ErrNotReproduced reports that a rerun differed from the run that failed.
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
-	"something outside the simulation; find it with -dst.check")
+	"something outside the simulation")
 
 // ErrNearLimit takes the place of [ErrNotReproduced] for a run that has exceeded a limit.
 var ErrNearLimit = errors.New("a second run of the seed stayed within the limit; memory and spins are measured " +

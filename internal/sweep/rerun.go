@@ -45,12 +45,16 @@ func (r *Rerunner) start() {
 
 func (r *Rerunner) job(req trial.Input) []byte {
 	req.Mode = r.base.Mode
-	job := Job{Seed: r.failed.Seed(), Rerun: &req, Plan: (*planFields)(req.Plan)}
+	return rerunJob(r.failed.Seed(), req).encode()
+}
+
+func rerunJob(seed uint64, req trial.Input) Job {
+	job := Job{Seed: seed, Rerun: &req, Plan: (*planFields)(req.Plan)}
 	if req.Plan != nil {
 		job.LoadEnd = hook.Of(req.Plan).LoadEnd
 		job.Inputs = hook.Of(req.Plan).Inputs
 	}
-	return job.encode()
+	return job
 }
 
 // Width counts this process and the workers that have reproduced the failure so far.

@@ -34,6 +34,7 @@ type Job struct {
 	LoadEnd time.Duration `json:",omitzero"` // of that plan
 	Inputs  []hook.Input  `json:",omitzero"` // likewise
 	Until   int64         `json:",omitzero"` // that of the sweep, in Unix milliseconds
+	Digests []uint32      `json:",omitzero"` // of the steps with which to compare a rerun
 }
 
 // A Result is what a job returns.
@@ -50,8 +51,10 @@ type Result struct {
 	Output      []byte        `json:",omitzero"` // that the worker printed
 	Announced   bool          `json:",omitzero"` // the worker has shown the failure to the user
 	CutOff      string        `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
+	LogTail     string        `json:",omitzero"` // of a failed run, which the test process may not be able to repeat
 
-	Summary trial.Summary `json:",omitzero"` // of a rerun
+	Summary    trial.Summary `json:",omitzero"` // of a rerun
+	Difference Difference    `json:",omitzero"` // from Job.Digests
 }
 
 // planFields is encoded field by field, since the text form of a plan omits some.

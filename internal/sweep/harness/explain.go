@@ -122,6 +122,10 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 	}
 	if err != nil {
 		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
+		if errors.Is(err, diagnose.ErrNotReproduced) {
+			dg.compareOnce(r.input, rep.Symptom())
+			dg.addComparison(rep)
+		}
 		return nil
 	}
 	if dg.set.Verbose >= 1 {

@@ -184,6 +184,9 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.NotReproduced(x.Symptom.Kind).Error())
 		}
 	}
+	if !x.Later() { // ignoring the earlier failures can change a run
+		dg.compareOnce(r.input, x.Symptom)
+	}
 	return nil
 }
 

@@ -43,7 +43,12 @@ func (rn *runner) checkOpening() {
 	s.Enter(sweep.Diagnosing)
 	defer s.Enter(sweep.Idle)
 	again := rn.rerun(first.Seed, first.request)
-	if again.Fingerprint() != first.fingerprint && !again.Abandoned {
-		rn.console.notice(notice.FirstRunDiffers.With(first.Seed))
+	if again.Fingerprint() == first.fingerprint || again.Abandoned {
+		return
 	}
+	where := "the report of a failure compares two runs"
+	if len(rn.comparisons) == 0 {
+		where = rn.compareRuns(first.Seed, first.request)
+	}
+	rn.console.notice(notice.FirstRunDiffers.With(first.Seed, where))
 }

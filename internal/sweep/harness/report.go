@@ -85,6 +85,7 @@ func (rp *reporter) newReport(r *run) *report.Report {
 	if doubts := rp.doubts(r.out); doubts != "" {
 		rep.Notes = append(rep.Notes, doubts)
 	}
+	rp.addComparison(rep)
 	return rep
 }
 
@@ -150,6 +151,11 @@ func (rp *reporter) noteEarlierFailure(r *run, rep *report.Report, minimized *tr
 
 // writeFiles writes a report as text and, if it has a diagnosis, as a page.
 func (rp *reporter) writeFiles(t *testing.T, r *run, rep *report.Report) {
+	rp.writeFilesWith(t, r.input, rep, func() string { return rep.Text(r.out) })
+}
+
+// writeFilesWith is like writeFiles, with a function that formats the text once the report is final.
+func (rp *reporter) writeFilesWith(t *testing.T, in input, rep *report.Report, format func() string) {
 	if rp.opts.Tool != nil {
 		rp.opts.Tool.Edit(rep)
 	}
@@ -157,9 +163,9 @@ func (rp *reporter) writeFiles(t *testing.T, r *run, rep *report.Report) {
 	if testbin.Flag("artifacts") == "true" {
 		dir, err = t.ArtifactDir(), nil
 	}
-	base := filepath.Join(dir, rp.test.OutputName()+"_"+r.Subtest())
-	if r.ignore != "" && r.file == nil { // an earlier failure of the seed may have its own report
-		base += fmt.Sprint("-", 1+strings.Count(r.ignore, "\n"))
+	base := filepath.Join(dir, rp.test.OutputName()+"_"+in.Subtest())
+	if in.ignore != "" && in.file == nil { // an earlier failure of the seed may have its own report
+		base += fmt.Sprint("-", 1+strings.Count(in.ignore, "\n"))
 	}
 	if err == nil && rep.Diagnosis != nil {
 		rep.Page = base + ".html"
@@ -167,7 +173,7 @@ func (rp *reporter) writeFiles(t *testing.T, r *run, rep *report.Report) {
 	}
 	if err == nil && !rep.Expected {
 		rep.File = base + ".txt"
-		err = artifact.WriteString(rep.File, 0o600, rep.Text(r.out))
+		err = artifact.WriteString(rep.File, 0o600, format())
 	}
 	if err != nil {
 		rep.File, rep.Page = "", ""

@@ -278,7 +278,8 @@ func (rn *runner) confirm(t *testing.T, in input) *run {
 	r := rn.firstRun(t, in)
 	if o := r.out; !o.Failed() {
 		o.Failures, o.Expected, o.Known = nil, false, false
-		o.Diverged(diagnose.ErrNotReproduced, "")
+		comparison := rn.compareRuns(in.Seed, rn.request(r.input))
+		o.Diverged(fmt.Errorf("%w\n%s", diagnose.ErrNotReproduced, comparison), "")
 		r.result.Run = report.SeedOf(o, true)
 	}
 	return r

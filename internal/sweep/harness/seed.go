@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,7 +16,7 @@ import (
 )
 
 // nextSeed runs the next seed, or takes its result from a worker. A seed that fails in a worker
-// runs again in this process, so reporting needs to know nothing about workers.
+// runs again in this process, since its report needs more than a worker sends.
 func (h *harness) nextSeed() {
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
 	in := input{Run: report.Run{Seed: seed}}
@@ -95,12 +94,26 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	running.Lock()
 	defer running.Unlock()
 	h.sweep.Start(in.Run)
+	before := h.state.get()
 	r := h.runner.timedRun(t, in)
 	if in.file != nil {
 		r = h.regressions.pursue(t, r)
 	}
 	h.runner.doubtFormerNumbers(r)
+	isSecondRun := remote != nil && r.result.CutOff == ""
+	if isSecondRun {
+		adoptRaces(r, remote)
+	}
+	failedInWorker := isSecondRun && remote.Run.Verdict == report.Failed
+	if failedInWorker && !r.repeats(remote) {
+		h.state.dropLog(before)
+		h.endUnrepeated(t, r, remote)
+		return r
+	}
 	h.endTest(t, r, remote)
+	if failedInWorker && r.out.Fingerprint() != remote.Run.Fingerprint { // it has failed again by chance
+		h.diagnoser.compareOnce(r.input, cause.Of(&r.out.Failures[0]))
+	}
 	return r
 }
 
@@ -130,14 +143,6 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 		}
 		return
 	}
-	o := r.out
-	if remote != nil {
-		adoptRaces(r, remote)
-	}
-	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
-		o.Failures, o.Expected, o.Known = []event.Failure{unrepeated(remote)}, false, false
-		r.result.Run = report.SeedOf(o, false)
-	}
 	r.result.Announced = remote != nil && remote.Announced
 	h.end(&r.result)
 	h.console.printLine(t, r)
@@ -160,18 +165,6 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 func skip(t *testing.T, logged string) {
 	fmt.Fprint(t.Output(), "t.Skip was called under this seed\n", logged)
 	t.SkipNow()
-}
-
-// unrepeated returns the failure of a worker's run, for a seed that has then passed in this process.
-func unrepeated(remote *sweep.Result) event.Failure {
-	f := remote.Run.Failures[0]
-	if f.Kind == event.Runaway && !remote.Busy {
-		f.Detail = strings.TrimSpace(diagnose.ErrNearLimit.Error() + "\n" + f.Detail)
-		return f
-	}
-	f.Kind, f.Detail = event.Divergence, string(remote.Output)
-	f.Message += "\nbut only in another process: the test or the program depends on something outside the simulation; find it with -dst.check and -dst.trace"
-	return f
 }
 
 // end records the result of a run in this process or in a worker.
@@ -201,6 +194,9 @@ func (h *harness) noteRunaway(r *run) {
 
 // serve runs a job in a worker.
 func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
+	if job.Digests != nil {
+		return h.runner.trace(job.Seed, *job.Rerun).compareWith(job.Digests), ""
+	}
 	if job.Rerun != nil {
 		o := h.runner.rerun(job.Seed, *job.Rerun)
 		return &sweep.Result{Summary: o.Summary(), Run: report.Seed{Fingerprint: o.Fingerprint()}}, ""
@@ -214,6 +210,9 @@ func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement strin
 		return &r.result, ""
 	}
 	h.console.printLine(h.t, r)
+	if r.result.Run.Verdict == report.Failed {
+		r.result.LogTail = logTail(r.out)
+	}
 	// The results that a race build has ahead of the sweep are dropped when its share ends.
 	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil && h.set.Race == 0 {
 		announcement = h.test.Name + ": " + h.reporter.newReport(r).Announcement()

@@ -33,6 +33,8 @@ type session struct {
 	raceBuild string        // the binary for -dst.race, or ""
 	longest   time.Duration // real time of the slowest run
 	baseCPU   time.Duration // the difference between Pool.CPU and the sweep's CPU time
+
+	comparisons []comparison
 }
 
 func (se *session) sweeping() bool {

@@ -186,7 +186,7 @@ func TestCleanupFailsInWorker(t *testing.T) {
 }
 
 func TestWorkerDiffers(t *testing.T) {
-	child.Run(t, "dealt-differs", "-dst.seeds=60", "-dst.workers=2").Has(t, "seed 30 failed at", "but only in another process", "--- FAIL: TestChild/seed=30")
+	child.Run(t, "dealt-differs", "-dst.seeds=60", "-dst.workers=2").Has(t, "seed 30 failed at", "in the test process the seed passed", "--- FAIL: TestChild/seed=30")
 }
 
 func init() {
