@@ -150,3 +150,24 @@ func TestComparisonWithoutDifference(t *testing.T) {
 	r, _ := runCounted(t, "fails once", nil, "-dst.seed=1", diagnosed)
 	r.Has(t, "only once", "4 traced runs did not differ").HasNot(t, "first differ", "likely reason")
 }
+
+func init() {
+	child.Tests["lose unless repeated"] = func(t *testing.T) {
+		var last uint64
+		dst.Run(t, func(w *dst.World) {
+			isRepeated := w.Seed() == last && os.Getenv("FORGET") != ""
+			last = w.Seed()
+			if !isRepeated {
+				lose(w)
+			}
+		}, dst.Seeds(1))
+	}
+}
+
+// The search for a stale saved failure finds a seed, whose next run passes.
+func TestUnconfirmedFailureIsCompared(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "lose unless repeated")
+	p.run("-dst.seed=14").Has(t)
+	p.run("SENDER=c", "FORGET=1", "-dst.seeds=kept").Has(t, "ran differently the second time", "first differ").HasNot(t, "-dst.check")
+}
