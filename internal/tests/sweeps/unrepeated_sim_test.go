@@ -32,7 +32,7 @@ func countProcess(t *testing.T) int64 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }() // its write is checked
 	if _, err := f.WriteString("."); err != nil {
 		t.Fatal(err)
 	}
