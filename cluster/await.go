@@ -9,7 +9,6 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/event/errlog"
 )
 
 const (
@@ -135,15 +134,7 @@ func (c *Cluster[C]) abandon(m *member[C]) bool {
 
 // noticeExit reports an exit that the package has excused.
 func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
-	var lines []string
-	for _, l := range m.Output() {
-		lines = append(lines, l.Text)
-	}
-	last := "none"
-	if lines = errlog.UpToExit(lines); len(lines) > 0 {
-		last = errlog.Quote(lines[len(lines)-1])
-	}
-	c.notice(notice.NodeExited, "last output of "+m.Name()+": "+last, circumstances)
+	c.notice(notice.NodeExited, "last output of "+m.Name()+": "+m.lastWords(), circumstances)
 }
 
 func outputOf(h *dst.Host) []dst.Line {

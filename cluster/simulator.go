@@ -5,6 +5,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/oracle"
 )
 
@@ -26,6 +27,19 @@ func (n *Node) sharesZone(other *Node) bool {
 // notice gives the test a notice, although the seed may pass. The details of a few seeds follow it.
 func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
 	c.simulator().Notice(kind, detail, args...)
+}
+
+// lastWords returns the message that explains the node's last exit.
+func (n *Node) lastWords() string {
+	var lines []string
+	for _, l := range n.Output() {
+		lines = append(lines, l.Text)
+	}
+	lines = errlog.UpToExit(lines)
+	if len(lines) == 0 {
+		return "none"
+	}
+	return errlog.Quote(lines[len(lines)-1])
 }
 
 // hasRestored reports whether a node has loaded a snapshot since its last command.

@@ -99,7 +99,7 @@ type inquiry struct {
 	inputs      shrink.Inputs
 	inputPlaces []string     // of those
 	unaided     bool         // it needs none of the faults that the test injects itself
-	handler     *event.Event // the blocked handler of a request that the failure waits for, or nil
+	waiter      *event.Event // a blocked goroutine that serves a call of the test, or nil
 	evidence    []report.Evidence
 	explained   []*event.Event // the faults of the injections that have evidence
 	passing     *trial.Input   // the nearest run that passes, or nil

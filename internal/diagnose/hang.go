@@ -40,7 +40,7 @@ func (q *inquiry) explainHang() {
 	hung := q.failure.Kind == event.Hang
 	if q.hasWaitedInVain() {
 		if handler := q.abandonedHandler(waits); handler != nil && !q.covered(handler) {
-			q.handler = handler
+			q.waiter = handler
 			q.addChain(q.waitChain(handler), byNumber)
 			return
 		}
@@ -82,6 +82,9 @@ func (q *inquiry) explainHang() {
 	}
 	if exited := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Exit && !v.Vague }); len(stuck) > 0 && (hung || !exited) {
 		if chain := q.waitChain(stuck[0]); len(chain) > 1 && !q.mayBeIdle(stuck[0]) {
+			if stuck[0].Blocked.Task {
+				q.waiter = stuck[0]
+			}
 			q.addChain(chain, byNumber)
 			return
 		}

@@ -142,11 +142,10 @@ func (q *inquiry) holdsUpFailure(v *report.Evidence) bool {
 // mayBeUnrelated reports whether nothing but their time links some blocked goroutines to a failure that
 // has no fault. A check that waits for a result fails just as well if that result is wrong.
 func (q *inquiry) mayBeUnrelated(v *report.Evidence) bool {
-	isAwaited := func(e *event.Event) bool {
-		isTask := e.Blocked != nil && e.Blocked.Task
-		return isTask || e == q.handler || e.Go == q.failure.Goroutine
-	}
-	return q.faultFree() && q.failure.Kind != event.Hang && !slices.ContainsFunc(v.Events, isAwaited)
+	isAwaited := func(e *event.Event) bool { return e == q.waiter || e.Go == q.failure.Goroutine }
+	first := v.Events[0].Blocked
+	isLinked := first.Task || slices.ContainsFunc(v.Events, isAwaited) && !q.outOfWork(first)
+	return q.faultFree() && q.failure.Kind != event.Hang && !isLinked
 }
 
 // withoutFault accepts specific evidence if a complete search has left no fault to blame.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/sched"
@@ -25,7 +26,8 @@ func (q *inquiry) faultFree() bool {
 // fault. It prefers those whose ID is in the failure's message, and then the last ones.
 func (q *inquiry) explainOverlap() {
 	const most = 4
-	many := len(shrink.Of(sched.ChooseOperation, q.search.Made())) > shrink.Few
+	needed := shrink.Of(sched.ChooseOperation, q.search.Made())
+	many := len(needed) > shrink.Few || slices.ContainsFunc(needed, trial.IsLoadAfterFaults)
 	if many && !q.search.Expired() { // the failure needs their number, and some always overlap
 		return
 	} else if !q.faultFree() || slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Address }) {

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -49,6 +50,9 @@ func (q *inquiry) explainSchedule() {
 	before := len(q.evidence)
 	races := n.races()
 	slices.SortStableFunc(races, func(a, b race) int { return cmp.Compare(a.lines(), b.lines()) })
+	if q.onlySetTiming(n.plan, races) {
+		races = nil
+	}
 	for _, r := range slices.Backward(last(races, maxRaces)) {
 		if q.independentOfNoise(n.plan, r.other, r.At) && q.prove(trial.Input{Plan: &r.other}) == report.Required {
 			q.addRace(r)
@@ -96,7 +100,10 @@ func (q *inquiry) explainDefaultSchedule() {
 	n.sharpen()
 	// Only the earliest deviation departs from the failing run itself.
 	races := n.races()
-	if len(races) > 0 && len(races) == len(n.plan.Deviations) && q.independentOfNoise(q.search.Plan(), n.plan, races[0].At) {
+	if len(races) == 0 || len(races) < len(n.plan.Deviations) || q.onlySetTiming(q.search.Plan(), races) {
+		return
+	}
+	if q.independentOfNoise(q.search.Plan(), n.plan, races[0].At) {
 		q.prove(trial.Input{Plan: &n.plan})
 		q.addDefaultRace(races[0], len(races)-1)
 	}
@@ -158,6 +165,36 @@ func (n *narrowing) races() (list []race) {
 	}
 	slices.SortStableFunc(list, func(a, b race) int { return cmp.Compare(a.began, b.began) })
 	return list
+}
+
+// onlySetTiming reports whether races long before the failure have merely made later events coincide.
+// The damage of a real race lasts under other timings of the rest of the run.
+func (q *inquiry) onlySetTiming(failing sched.Plan, races []race) bool {
+	const distant = 5 * time.Second
+	const attempts, enough = 5, 2
+	var ended time.Duration
+	for _, r := range races {
+		ended = max(ended, time.Duration(r.rival.When-sched.Epoch)+longWait)
+	}
+	isDistant := q.failure.At-q.failure.Waited-ended >= distant
+	if len(races) == 0 || !isDistant || !q.search.HasTime() {
+		return false
+	}
+	steps := q.search.Observe(trial.Request{Input: trial.Input{Plan: &failing, Horizon: ended}}).Steps()
+	randomLater := failing
+	randomLater.Calm = nil
+	for _, span := range failing.Calm {
+		if span[0] < steps {
+			randomLater.Calm = append(randomLater.Calm, [2]uint64{span[0], min(span[1], steps)})
+		}
+	}
+	recurred := 0
+	for n := uint64(1); n <= attempts && recurred < enough; n++ {
+		if q.search.Fails(q.search.Run(trial.Input{Plan: &randomLater, From: ended, Future: n})) {
+			recurred++
+		}
+	}
+	return recurred < enough
 }
 
 // independentOfNoise reports whether two plans, which differ from a position on, still fail and pass

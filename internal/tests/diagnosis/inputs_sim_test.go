@@ -171,6 +171,20 @@ func init() {
 			}}).Wait()
 		},
 	})
+	add("input beside an idle reader", scenario{want: []string{"the test drew IntN(20) = 13"}, not: []string{"is blocked", "left blocked"}, body: func(w *dst.World) {
+		decoded := make(chan int)
+		w.Host("decoder", func() error {
+			go func() { decoded <- 0 }()
+			select {}
+		})
+		n := w.Rand().IntN(20)
+		w.Eventually("the message has arrived", time.Minute, func() error {
+			if n == 13 {
+				return io.ErrUnexpectedEOF
+			}
+			return nil
+		})
+	}})
 	add("unique inputs", scenario{want: []string{"It fails because …crash"}, not: []string{"the test drew"}, body: func(w *dst.World) {
 		applied := map[uint64]bool{}
 		ids := []uint64{w.Rand().Uint64(), w.Rand().Uint64()}
