@@ -16,6 +16,9 @@ type Budget struct {
 
 	Fruitless int // see [shrink.Limit]
 
+	// Screen ends the diagnosis with [ErrNeedsNoFault] if the run also fails without its faults.
+	Screen bool
+
 	Turn  Turn
 	Tight bool // the time may not suffice for the diagnoses that follow
 }

@@ -57,7 +57,7 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 		}
 	}
 	addDisturbances(c, d.Evidence)
-	c.Inputs = q.inputPlaces
+	c.Inputs = q.inputPlaces()
 	if c.Line == "" && !c.IsFaultFree() && len(q.chatter) == 0 {
 		c.Request = interruptedRequest(d.Evidence)
 	}

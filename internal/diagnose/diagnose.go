@@ -59,6 +59,9 @@ var ErrNotReproduced = errors.New("the same seed ran differently the second time
 var ErrNearLimit = errors.New("a second run of the seed stayed within the limit; memory and spins are measured " +
 	"in real time, so a run near their limits may pass or fail")
 
+// ErrNeedsNoFault ends a diagnosis whose [Budget] says to screen the run.
+var ErrNeedsNoFault = errors.New("the run also fails without its faults")
+
 // NotReproduced returns the error for a failure that a rerun did not have.
 func NotReproduced(kind event.FailureKind) error {
 	if kind == event.Runaway {
@@ -88,22 +91,21 @@ type inquiry struct {
 	start  time.Time
 	cost   time.Duration // the CPU time of the failing run
 
-	shown       *trial.Outcome  // the minimized run
-	failure     event.Failure   // of the minimized run
-	run         *event.Run      // the minimized run
-	past        []*event.Event  // its events up to the failure
-	values      []string        // see findValues
-	recovered   map[string]bool // see findRecovered
-	chatter     map[route]bool
-	needs       []need // see testDecisions
-	inputs      shrink.Inputs
-	inputPlaces []string     // of those
-	unaided     bool         // it needs none of the faults that the test injects itself
-	waiter      *event.Event // a blocked goroutine that serves a call of the test, or nil
-	evidence    []report.Evidence
-	explained   []*event.Event // the faults of the injections that have evidence
-	passing     *trial.Input   // the nearest run that passes, or nil
-	other       *trial.Summary // of that run, if it has another failure instead
+	shown     *trial.Outcome  // the minimized run
+	failure   event.Failure   // of the minimized run
+	run       *event.Run      // the minimized run
+	past      []*event.Event  // its events up to the failure
+	values    []string        // see findValues
+	recovered map[string]bool // see findRecovered
+	chatter   map[route]bool
+	needs     []need // see testDecisions
+	inputs    shrink.Inputs
+	unaided   bool         // it needs none of the faults that the test injects itself
+	waiter    *event.Event // a blocked goroutine that serves a call of the test, or nil
+	evidence  []report.Evidence
+	explained []*event.Event // the faults of the injections that have evidence
+	passing   *trial.Input   // the nearest run that passes, or nil
+	other     *trial.Summary // of that run, if it has another failure instead
 
 	shrink.Reduction
 	mayBeTiming bool // the failure needs the faults only together with its exact timing
@@ -140,6 +142,10 @@ func Diagnose(c Case) (*Result, error) {
 		Target: first.Summary(), Start: shrink.Variant{Plan: *c.Plan, Scenario: c.Scenario},
 		Draws: first.InputsToFailure(),
 	})
+
+	if c.Budget.Screen && q.search.FailsWithoutFaults() {
+		return nil, ErrNeedsNoFault
+	}
 
 	// This has no limit, since it takes few runs, and decides whether a hunt fails.
 	var passesFrom time.Time
@@ -247,15 +253,11 @@ func (q *inquiry) examine(run *event.Run, failure event.Failure) {
 
 // insert adds an event to the minimized run, before the failure, and returns it.
 func (q *inquiry) insert(e *event.Event) *event.Event {
-	if slices.Contains(q.past, e) {
-		return e
+	if !slices.Contains(q.past, e) {
+		i := slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check })
+		q.run.Events = slices.Insert(q.run.Events, i, e)
+		q.past = q.run.Events[:len(q.past)+1]
 	}
-	return q.insertAt(slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check }), e)
-}
-
-func (q *inquiry) insertAt(i int, e *event.Event) *event.Event {
-	q.run.Events = slices.Insert(q.run.Events, i, e)
-	q.past = q.run.Events[:len(q.past)+1]
 	return e
 }
 

@@ -27,43 +27,32 @@ func (q *inquiry) reduceInputs() {
 // explainInputs adds the test's draws that the failure needs.
 func (q *inquiry) explainInputs() {
 	const inClause = 2
-	if len(q.inputs.Keys) == 0 {
-		return
-	}
-	v := report.Evidence{Topic: report.Input, Proof: report.Required, Vague: !q.faultFree()}
 	var names []string
-	draws := q.shown.InputsToFailure()
-	needed := filter(draws, func(d draw.Draw) bool { return slices.Contains(q.inputs.Keys, d.Key) })
-	// One choice among many says more than the toss of a coin.
-	slices.SortStableFunc(needed, func(a, b draw.Draw) int { return cmp.Compare(b.Bound-1, a.Bound-1) })
-	for _, d := range needed {
-		place := d.Place(draws)
-		q.inputPlaces = append(q.inputPlaces, place)
-		name := fmt.Sprintf("%s (%s)", d.Call(), place)
+	for _, draws := range bySite(q.neededDraws()) {
+		d := draws[0]
+		name := fmt.Sprintf("%s (%s)", draw.Describe(draws), d.Place(q.shown.InputsToFailure()))
 		if op := q.operationOf(d.Goroutine); op != nil {
 			name += fmt.Sprintf(" in %q", op.Text)
 		}
 		names = append(names, name)
-		if d.Host != "" { // the body draws settings, whose time says nothing
-			v.Events = append(v.Events, q.insertDraw(d))
-		}
 	}
 	if len(names) == 0 {
 		return
 	}
 	first := min(len(names), inClause)
-	v.Clause = "the test drew " + strings.Join(names[:first], " and ")
+	v := report.Evidence{
+		Topic: report.Input, Proof: report.Required, Vague: !q.faultFree(),
+		Clause: "the test drew " + strings.Join(names[:first], " and "),
+	}
 	for _, name := range names[first:] {
-		v.Details = append(v.Details, "and "+name)
+		v.Details = append(v.Details, "it also needs "+name)
 	}
 	q.add(v)
 	// A run that only lacks the operations differs in everything that they do.
-	if q.inputs.Passing != nil && q.faultFree() && !q.needsSchedule() {
+	if q.inputs.Passing != nil && q.faultFree() && !shrink.NeedsSchedule(new(q.search.Plan())) {
 		q.passing = &trial.Input{Plan: q.inputs.Passing}
 	}
 }
-
-func (q *inquiry) needsSchedule() bool { return shrink.NeedsSchedule(new(q.search.Plan())) }
 
 // isAside reports whether some evidence is about the background of a failure that its inputs explain.
 func (q *inquiry) isAside(v report.Evidence) bool {
@@ -77,17 +66,38 @@ func (q *inquiry) isAside(v report.Evidence) bool {
 	return false
 }
 
-// insertDraw adds an event for a draw to the minimized run. It precedes the others of its goroutine at
-// that time, which tend to use its number.
-func (q *inquiry) insertDraw(d draw.Draw) *event.Event {
-	i := slices.IndexFunc(q.past, func(e *event.Event) bool {
-		follows := e.At == d.At && e.Go == d.Goroutine && e.Kind != event.Input
-		return e.At > d.At || follows || e.Kind == event.Check
-	})
-	return q.insertAt(i, &event.Event{
-		Kind: event.Input, At: d.At, Host: d.Host, Go: d.Goroutine,
-		Text: "draws " + d.Call(), Line: d.Stack[0].String(), Stack: d.Stack,
-	})
+// neededDraws returns the draws of the minimized run that the failure needs, in their order.
+func (q *inquiry) neededDraws() []draw.Draw {
+	if len(q.inputs.Keys) == 0 {
+		return nil
+	}
+	return filter(q.shown.InputsToFailure(), func(d draw.Draw) bool { return slices.Contains(q.inputs.Keys, d.Key) })
+}
+
+// bySite groups draws by their sites. One choice among many says more than the toss of a coin, so it
+// comes first.
+func bySite(draws []draw.Draw) [][]draw.Draw {
+	var groups [][]draw.Draw
+	for _, d := range draws {
+		i := slices.IndexFunc(groups, func(g []draw.Draw) bool { return g[0].Site == d.Site })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[i] = append(groups[i], d)
+	}
+	lastChoice := func(g []draw.Draw) uint64 { return g[0].Bound - 1 } // the largest number, if it has no bound
+	slices.SortStableFunc(groups, func(a, b []draw.Draw) int { return cmp.Compare(lastChoice(b), lastChoice(a)) })
+	return groups
+}
+
+// inputPlaces returns the places of the needed draws.
+func (q *inquiry) inputPlaces() []string {
+	var places []string
+	for _, draws := range bySite(q.neededDraws()) {
+		places = append(places, draws[0].Place(q.shown.InputsToFailure()))
+	}
+	return places
 }
 
 // operationOf returns the operation that a goroutine runs, or nil.

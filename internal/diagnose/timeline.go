@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/journal"
 )
 
@@ -33,44 +35,46 @@ func (q *inquiry) timeline() []*event.Event {
 	for _, e := range slices.Backward(last(filter(past, func(e *event.Event) bool { return q.hasValue(e) && !q.isOwnFile(e) }), maxRelated)) {
 		add(e)
 	}
-	if q.faultFree() {
+	if q.faultFree() && len(progress) == 0 {
 		for _, e := range q.lastActions() {
 			add(e)
 		}
 	}
 	if len(list) == 1 {
-		for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log || e.Dropped() && !q.faultFree() }), 3)) {
+		mayTell := func(e *event.Event) bool { return e.Kind == event.Log || e.Dropped() && !q.faultFree() }
+		for _, e := range slices.Backward(last(filter(q.past, mayTell), 3)) {
 			add(e)
 		}
 	}
 	return list
 }
 
-// lastActions returns the latest messages and log lines of the goroutine that has failed, or else of the
-// last operation. They include the responses to it, and what its peers have logged meanwhile.
+// lastActions returns the latest messages and log lines of the work that has failed, latest first. They
+// include the responses to it, and what its peers have logged meanwhile.
 func (q *inquiry) lastActions() []*event.Event {
 	const most = 6
-	actor := q.actor()
-	var own []*event.Event
-	for _, e := range filter(q.past, func(e *event.Event) bool { return e.Go == actor }) {
-		if e.Kind == event.Input { // the earlier actions have had other inputs
-			own = nil
-		} else if e.IsMessage() || e.Kind == event.Log {
-			own = append(own, e)
-		}
+	a := q.actor()
+	ofHost := filter(q.past, func(e *event.Event) bool {
+		isOwn := a.host == "" || e.Host == a.host || e.To == a.host
+		return isOwn && e.At >= a.since && (e.IsMessage() || e.Kind == event.Log)
+	})
+	// With some libraries, such as net/http, other goroutines send the messages.
+	own := filter(ofHost, func(e *event.Event) bool { return e.Go == a.goroutine })
+	if !slices.ContainsFunc(own, (*event.Event).IsMessage) {
+		own = filter(ofHost, func(e *event.Event) bool { return !q.isChatter(e) })
 	}
-	if actor == 0 || len(own) == 0 {
+	if len(own) == 0 {
 		return nil
 	}
 	own = last(own, most)
 	peers := map[string]bool{}
-	ends := map[[2]string]bool{}
+	returns := map[[2]string]bool{}
 	for _, e := range filter(own, (*event.Event).IsMessage) {
 		peers[e.To] = true
-		ends[[2]string{e.Dst, e.Src}] = true
+		returns[[2]string{e.Dst, e.Src}] = true
 	}
 	list := last(filter(q.past, func(e *event.Event) bool {
-		isResponse := e.IsMessage() && ends[[2]string{e.Src, e.Dst}]
+		isResponse := e.IsMessage() && returns[[2]string{e.Src, e.Dst}]
 		isPeerLog := e.Kind == event.Log && peers[e.Host]
 		return slices.Contains(own, e) || e.At >= own[0].At && (isResponse || isPeerLog)
 	}), most)
@@ -78,19 +82,31 @@ func (q *inquiry) lastActions() []*event.Event {
 	return list
 }
 
-// actor returns the goroutine whose work has gone wrong, or 0. The test's body, and a check that
-// follows the workload, only notice that.
-func (q *inquiry) actor() uint32 {
-	reporter := cmp.Or(q.failure.Goroutine, q.failure.Reporter)
-	sends := slices.ContainsFunc(q.past, func(e *event.Event) bool { return e.Go == reporter && e.IsMessage() })
-	op := lastOf(filter(q.run.Operations, func(op *event.Event) bool { return op.At <= q.failure.At }))
-	if op == nil || sends || q.operationOf(reporter) != nil {
-		return reporter
+// An actor is the work that has gone wrong.
+type actor struct {
+	host      string // "" for the test's body, which acts through any host
+	goroutine uint32
+	since     time.Duration
+}
+
+// actor returns the goroutine that has failed, unless that has only noticed the result of the last operation.
+// Its work began with the first input that it needed, or else with its operation.
+func (q *inquiry) actor() actor {
+	a := actor{host: q.failure.Host, goroutine: cmp.Or(q.failure.Goroutine, q.failure.Reporter)}
+	op := q.operationOf(a.goroutine)
+	latest := lastOf(filter(q.run.Operations, func(op *event.Event) bool { return op.At <= q.failure.At }))
+	if op == nil && latest != nil && q.failure.At-cmp.Or(latest.End, q.failure.At) <= longWait {
+		op = latest
 	}
-	if end := cmp.Or(op.End, q.failure.At); q.failure.At-end > longWait {
-		return reporter
+	if op != nil {
+		a = actor{host: op.Host, goroutine: op.Go, since: op.At}
 	}
-	return op.Go
+	onHosts := filter(q.neededDraws(), func(d draw.Draw) bool { return d.Host != "" })
+	if len(onHosts) > 0 {
+		a.host = cmp.Or(a.host, onHosts[0].Host)
+		a.since = onHosts[0].At
+	}
+	return a
 }
 
 // progress returns the events before the failure. If a wait has failed, it leaves out the polls and

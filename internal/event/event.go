@@ -37,7 +37,6 @@ const (
 	// Like Switch, these are among a run's events only if a diagnosis has added them.
 	Call      Kind = "call"      // a call on a socket that has failed: see Op; Text names the errno
 	Operation Kind = "operation" // of Host.Clients; Text is its name
-	Input     Kind = "input"     // a number that the test has drawn
 )
 
 // A Fate is the outcome of an event. It is empty if the run or the process ended first.

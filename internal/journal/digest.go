@@ -9,7 +9,6 @@ import (
 	"unicode"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -93,14 +92,15 @@ func (j *Journal) Text() string {
 	return render(d.entries)
 }
 
-// Excerpt renders the last n lines up to a virtual time. It omits the stacks that hosts have printed.
-func (j *Journal) Excerpt(until int64, n int) string {
+// Excerpt renders the last n lines up to a virtual time. It omits those of hosts' output for which
+// isStack is true, given the line that follows.
+func (j *Journal) Excerpt(until int64, n int, isStack func(line, next string) bool) string {
 	end := sort.Search(len(j.lines), func(i int) bool { return j.lines[i].At > until })
 	list := slices.DeleteFunc(slices.Clone(j.digest.entries), func(e entry) bool { return e.At > until })
 	var recent []entry
 	for i := end - 1; i >= 0 && len(recent) < n; i-- {
 		next := j.text(min(i+1, len(j.lines)-1))
-		if j.lines[i].FD == 0 || !errlog.IsStack(j.text(i), next) {
+		if j.lines[i].FD == 0 || !isStack(j.text(i), next) {
 			recent = append(recent, j.entry(i))
 		}
 	}

@@ -22,7 +22,7 @@ func TestJournal(t *testing.T) {
 	if got := j.Text(); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
-	if got := j.Excerpt(sched.Epoch+3e9, 1); !strings.HasPrefix(got, "… 2 lines before\n    3.000000s") {
+	if got := j.Excerpt(sched.Epoch+3e9, 1, noStacks); !strings.HasPrefix(got, "… 2 lines before\n    3.000000s") {
 		t.Errorf("the last line: got\n%s", got)
 	}
 }
@@ -43,7 +43,7 @@ func TestJournalIsBounded(t *testing.T) {
 	if kept := len(j.lines); kept+j.dropped != n+n/10 || len(j.buf) < maxJournal/2 {
 		t.Errorf("kept %d lines in %d bytes, dropped %d, of %d", kept, len(j.buf), j.dropped, n+n/10)
 	}
-	if got := j.Excerpt(sched.Epoch+n, 2); !strings.Contains(got, "line 99998 ") || !strings.Contains(got, "line 99999 x") {
+	if got := j.Excerpt(sched.Epoch+n, 2, noStacks); !strings.Contains(got, "line 99998 ") || !strings.Contains(got, "line 99999 x") {
 		t.Errorf("the last lines are\n%s", got)
 	}
 	for i := range j.lines {
@@ -59,3 +59,5 @@ func TestJournalIsBounded(t *testing.T) {
 		t.Errorf("%d lines without text of their own are kept", len(lates.lines))
 	}
 }
+
+func noStacks(string, string) bool { return false }

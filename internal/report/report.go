@@ -93,7 +93,7 @@ func (r *Report) NoteFaultFree(seed uint64) {
 	}
 	d.FaultFreeSeed = &seed
 	i := slices.Index(r.Explanation, text.OneLine(d.Headline))
-	d.Headline += fmt.Sprintf(" However, seed %d has the same failure without faults.", seed)
+	d.Headline += fmt.Sprintf(" However, seed %d fails with the same message without faults.", seed)
 	if i >= 0 {
 		r.Explanation[i] = text.OneLine(d.Headline)
 	}

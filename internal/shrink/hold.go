@@ -112,6 +112,12 @@ func (s *Search) releaseInputs() {
 	bisect(trial.InputsOf(&s.plan), most, s.opts.Rerunner.Width(), only, s.try)
 }
 
+// FailsWithoutFaults reports whether the run fails with the same draws and no fault of Chaos.
+func (s *Search) FailsWithoutFaults() bool {
+	_, fails := s.removeFaults(nil)
+	return fails
+}
+
 // NeedsNoInjection reports whether the run passes without the faults that the test injects itself only
 // because it then draws other numbers.
 func (s *Search) NeedsNoInjection() bool {

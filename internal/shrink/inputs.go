@@ -2,7 +2,6 @@ package shrink
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event/draw"
@@ -10,59 +9,14 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// The numbers of reruns that look for the inputs at each end of their ranges.
+// The numbers of reruns for each phase of an inputSearch.
 const (
 	slowInputRuns  = 20
-	cheapInputRuns = 75
+	cheapInputRuns = 100
 )
 
 // mostInputs is the number of needed draws beyond which any draw may only shift the run.
-const mostInputs = 8
-
-// Draws with fewer than fewChoices select a case. Those with up to manyChoices also turn on an option with
-// some probability.
-const fewChoices, manyChoices = 5, 256
-
-// An end is a side of the range of a draw. A failure that needs a draw passes at one of them.
-type end uint8
-
-const (
-	firstChoice end = iota
-	lastChoice
-)
-
-// value returns the choice at this end for the nth draw of a site. Draws with many choices get
-// different ones, since a test may rely on them being unique.
-func (e end) value(bound, nth uint64) uint64 {
-	switch {
-	case bound == 0:
-		nth |= nth << 32 // some methods use only one half
-	case bound >= manyChoices:
-		nth %= bound
-	default:
-		nth = 0
-	}
-	if e == lastChoice {
-		return bound - 1 - nth
-	}
-	return nth
-}
-
-// An inputSearch looks for the draws of the smallest run that its failure needs.
-type inputSearch struct {
-	*Search
-	run       []draw.Draw
-	nth       []uint64     // of each draw among those of its site
-	witnesses []sched.Plan // other timings under which the run fails
-	needed    []neededDraw
-	left      int // reruns
-}
-
-// A neededDraw avoids the failure at an end of its range.
-type neededDraw struct {
-	index    int // in the run
-	avoiding end
-}
+const mostInputs = 12
 
 // Inputs are the draws of the test that a failure needs.
 type Inputs struct {
@@ -70,40 +24,46 @@ type Inputs struct {
 	Passing *sched.Plan // the smallest run with another value for one of them, if that passes
 }
 
+// An inputSearch looks for the draws of the smallest run that its failure needs. Such a draw avoids the
+// failure at one end of its range.
+type inputSearch struct {
+	*Search
+	run       []draw.Draw
+	witnesses []sched.Plan // other timings under which the run fails
+	needed    []neededDraw
+	left      int // reruns in this phase
+}
+
+type neededDraw struct {
+	index    int // in the run
+	avoiding end
+}
+
 // ReduceInputs moves the test's draws toward their first choices. It returns those that the failure needs,
 // unless they are more than a reader can use.
 func (s *Search) ReduceInputs() (needed Inputs) {
 	s.countAs("inputs", func() {
-		x := newInputSearch(s)
-		if len(x.movable(lastChoice))+len(x.movable(firstChoice)) == 0 || !x.findWitnesses() {
+		x := &inputSearch{Search: s, run: s.draws()}
+		if len(x.movable(firstChoice))+len(x.movable(lastChoice)) == 0 || !x.findWitnesses() {
 			return
 		}
-		x.refill()
-		x.explore(x.movable(lastChoice), lastChoice)
-		x.refill()
-		x.explore(slices.DeleteFunc(x.movable(firstChoice), x.isSettled), firstChoice)
+		x.findNeeded()
+		if x.simplify() && !s.opts.Slow { // the simpler run may fail by other draws
+			x.findNeeded()
+		}
 		if len(x.needed) > mostInputs {
 			return
 		}
-		x.refill()
-		run := x.simplify()
 		x.needed = slices.DeleteFunc(x.needed, x.isWeak)
-		needed = Inputs{Keys: x.keysIn(run), Passing: x.passing()}
+		for _, n := range x.needed {
+			needed.Keys = append(needed.Keys, x.run[n.index].Key)
+		}
+		needed.Passing = x.passing()
 	})
 	return needed
 }
 
-func newInputSearch(s *Search) *inputSearch {
-	x := &inputSearch{Search: s, run: slices.Clone(s.draws())}
-	counts := map[draw.Site]uint64{}
-	for _, d := range x.run {
-		x.nth = append(x.nth, counts[d.Site])
-		counts[d.Site]++
-	}
-	return x
-}
-
-func (x *inputSearch) refill() {
+func (x *inputSearch) beginPhase() {
 	x.left = cheapInputRuns
 	if x.opts.Slow {
 		x.left = slowInputRuns
@@ -126,29 +86,33 @@ func (x *inputSearch) findWitnesses() bool {
 	return len(x.witnesses) == enough
 }
 
+// findNeeded starts with the last choices, since a first one tends to turn on an option with failures of
+// its own. A slow run cannot afford to tell those apart.
+func (x *inputSearch) findNeeded() {
+	x.needed = nil
+	x.beginPhase()
+	x.explore(x.movable(lastChoice), lastChoice)
+
+	isTooCostly := func(i int) bool { return x.opts.Slow && x.run[i].Bound >= fewChoices && !isWide(x.run[i]) }
+	x.beginPhase()
+	x.explore(slices.DeleteFunc(x.movable(firstChoice), isTooCostly), firstChoice)
+}
+
 // movable returns the test's own draws that are not at an end, and not known to be needed. Those of a
 // site are adjacent.
 func (x *inputSearch) movable(e end) []int {
 	var list []int
 	order := map[draw.Site]int{}
+	values := valuesAt(e, x.run)
 	for i, d := range x.run {
 		order[d.Site] = cmp.Or(order[d.Site], len(order)+1)
-		isAtEnd := d.Value == e.value(d.Bound, x.nth[i])
 		isNeeded := slices.ContainsFunc(x.needed, func(n neededDraw) bool { return n.index == i })
-		if len(d.Stack) > 0 && !isAtEnd && !isNeeded {
+		if len(d.Stack) > 0 && d.Value != values[i] && !isNeeded {
 			list = append(list, i)
 		}
 	}
 	slices.SortStableFunc(list, func(i, j int) int { return cmp.Compare(order[x.run[i].Site], order[x.run[j].Site]) })
 	return list
-}
-
-// isSettled reports whether a slow run cannot afford the first choice of a draw whose last one has made no
-// difference. That first choice tends to turn on an option, with failures of its own.
-func (x *inputSearch) isSettled(i int) bool {
-	d := x.run[i]
-	isOption := fewChoices <= d.Bound && d.Bound < manyChoices
-	return x.opts.Slow && isOption && d.Value < d.Bound-1
 }
 
 // isWeak reports whether nearly all values of a draw fail, as where it only leaves an option off.
@@ -214,19 +178,19 @@ func (x *inputSearch) move(p sched.Plan, group []int, e end) dealtRun {
 	const mostFurther = 1000 // a loop may draw until it gets another number
 	x.left--
 	return x.runDealt(trial.Input{Plan: &p}, x.moved(group, e), func() dealing {
-		counts := map[draw.Site]uint64{}
+		values := newEnds(e)
 		further := map[draw.Site]int{}
 		for _, i := range group {
 			further[x.run[i].Site] = mostFurther
 		}
 		return func(t *draw.Table, d draw.Draw) (uint64, bool) {
-			counts[d.Site]++
+			atEnd := values.next(d)
 			value, ok := t.Held(d)
 			if ok || further[d.Site] == 0 {
 				return value, ok
 			}
 			further[d.Site]--
-			return e.value(d.Bound, counts[d.Site]-1), true
+			return atEnd, true
 		}
 	})
 }
@@ -234,57 +198,11 @@ func (x *inputSearch) move(p sched.Plan, group []int, e end) dealtRun {
 // moved returns the run's draws with some at an end.
 func (x *inputSearch) moved(group []int, e end) []draw.Draw {
 	list := slices.Clone(x.run)
+	values := valuesAt(e, x.run)
 	for _, i := range group {
-		list[i].Value = e.value(list[i].Bound, x.nth[i])
+		list[i].Value = values[i]
 	}
 	return list
-}
-
-// simplify adopts a run in which the needed draws are as small as they can be. Without faults, the others
-// get their first choices. It returns the draws of that run.
-func (x *inputSearch) simplify() []draw.Draw {
-	const mostMoved = 64 // each is a line of a saved failure
-	result := x.run
-	steps := x.failure().Steps
-	try := func(draws []draw.Draw) bool {
-		x.left--
-		r := x.runDealt(trial.Input{Plan: new(x.plan)}, draws, held)
-		isLonger := r.Steps > steps+steps/10 // the first choice may turn on a feature
-		if !x.Fails(r.Summary) || isLonger {
-			return false
-		}
-		x.run = draws
-		result = r.draws
-		return true
-	}
-	if others := x.movable(firstChoice); x.Faults() == 0 && 0 < len(others) && len(others) <= mostMoved {
-		try(x.moved(others, firstChoice))
-	}
-	for _, n := range x.needed {
-		x.lower(n.index, try)
-	}
-	if !x.try(trial.WithInputs(x.plan, draw.Changes(result))) {
-		return nil
-	}
-	return result
-}
-
-// lower tries smaller values for a draw.
-func (x *inputSearch) lower(i int, try func([]draw.Draw) bool) {
-	d := x.run[i]
-	first := firstChoice.value(d.Bound, x.nth[i])
-	holds := func(value uint64, _ ...uint64) bool {
-		draws := slices.Clone(x.run)
-		draws[i].Value = value
-		return x.left > 0 && try(draws)
-	}
-	if d.Value <= first || holds(first) || d.Bound == 0 || d.Bound > math.MaxInt32 {
-		return
-	}
-	if d.Value == first+1 || holds(first+1) {
-		return
-	}
-	Boundary(int(d.Value), int(first+1), 1, func(n int) uint64 { return uint64(n) }, holds) //nolint:gosec // they are small
 }
 
 // passing returns a plan that passes with another value for the first needed draw, or nil. Beside faults,
@@ -298,20 +216,4 @@ func (x *inputSearch) passing() *sched.Plan {
 		return nil
 	}
 	return new(trial.WithInputs(x.plan, draw.Changes(r.draws)))
-}
-
-// keysIn returns the keys that the needed draws have in a run with the same values.
-func (x *inputSearch) keysIn(run []draw.Draw) []uint64 {
-	var keys []uint64
-	for _, n := range x.needed {
-		needed := x.run[n.index]
-		same := slices.DeleteFunc(slices.Clone(run), func(d draw.Draw) bool {
-			return d.Site != needed.Site || d.Value != needed.Value || slices.Contains(keys, d.Key)
-		})
-		if len(same) > 0 {
-			own := slices.IndexFunc(same, func(d draw.Draw) bool { return d.Key == needed.Key })
-			keys = append(keys, same[max(own, 0)].Key)
-		}
-	}
-	return keys
 }

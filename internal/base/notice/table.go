@@ -220,7 +220,8 @@ var (
 		"-dst.diagnose: the shards ran %v, and this is %v; their seeds may not fail here")
 	FirstRunDiffers = define("first-run-differs", Doubt,
 		"seed %d ran differently at the end of the sweep, so rerun commands and saved failures may pass; if the body "+
-			"fills a cache of a package on first use, make that call once before dst.Run, or on a host\n%s")
+			"fills a cache of a package on first use, make that call once before dst.Run, or on a host; "+
+			"if it changes a variable of the test, reset that in the body\n%s")
 	NotRepeated = define("not-repeated", Doubt,
 		"-dst.diagnose: seed %d did not have its shard's failure here, so it has no diagnosis")
 	NoResults = define("no-results", Doubt,

@@ -8,6 +8,8 @@ package draw
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -38,29 +40,50 @@ func Changes(list []Draw) []hook.Input {
 	return inputs
 }
 
-// Call returns the call that has made the draw with its result, such as "IntN(20) = 13".
-func (d Draw) Call() string {
+// Follows reports whether two draws are by one owner at one site.
+func (d Draw) Follows(other Draw) bool { return d.Site == other.Site && d.Owner == other.Owner }
+
+// Describe returns the call that has made some draws of one site with its results, such as "IntN(20) = 13".
+func Describe(draws []Draw) string {
+	first := draws[0]
+	var results []string
+	for _, d := range draws {
+		results = append(results, d.result())
+	}
+	switch {
+	case first.Method == "Perm" || first.Method == "Shuffle":
+		return "a particular order from " + first.Method
+	case results[0] == "":
+		return "a particular " + first.Method + "()"
+	case first.Bound == 0:
+		return fmt.Sprintf("%s() = %s", first.Method, strings.Join(results, ", "))
+	case slices.ContainsFunc(draws, func(d Draw) bool { return d.Bound != first.Bound }):
+		return fmt.Sprintf("%s = %s", first.Method, strings.Join(results, ", "))
+	}
+	return fmt.Sprintf("%s(%d) = %s", first.Method, first.Bound, strings.Join(results, ", "))
+}
+
+// result returns what the method has returned for the draw, or "" if that takes more than its value.
+func (d Draw) result() string {
 	r := rand.New(constant(d.Value)) //nolint:gosec // it only converts the value
 	switch d.Method {
-	case "Perm", "Shuffle":
-		return fmt.Sprintf("%d of %d in %s", d.Value, d.Bound, d.Method)
 	case "Float64":
-		return fmt.Sprintf("Float64() = %.3g", r.Float64())
+		return fmt.Sprintf("%.3g", r.Float64())
 	case "Float32":
-		return fmt.Sprintf("Float32() = %.3g", r.Float32())
+		return fmt.Sprintf("%.3g", r.Float32())
 	case "Int", "Int64":
-		return fmt.Sprintf("%s() = %d", d.Method, r.Int64())
+		return fmt.Sprint(r.Int64())
 	case "Int32":
-		return fmt.Sprintf("Int32() = %d", r.Int32())
+		return fmt.Sprint(r.Int32())
 	case "Uint32":
-		return fmt.Sprintf("Uint32() = %d", r.Uint32())
+		return fmt.Sprint(r.Uint32())
 	case "Uint", "Uint64":
-		return fmt.Sprintf("%s() = %d", d.Method, d.Value)
+		return fmt.Sprint(d.Value)
 	}
 	if d.Bound == 0 {
-		return "a particular " + d.Method + "()"
+		return ""
 	}
-	return fmt.Sprintf("%s(%d) = %d", d.Method, d.Bound, d.Value)
+	return fmt.Sprint(d.Value)
 }
 
 // A constant is a source with only one number.

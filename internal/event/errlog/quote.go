@@ -65,9 +65,9 @@ func isSourceLine(word string) bool {
 }
 
 // UpToExit returns the output of a process without stacks, and without what other goroutines have logged
-// after a panic or a fatal error. Its last line is the likeliest reason for an exit.
+// after a panic or a fatal error, or just after another error. Its last line is the likeliest reason for an exit.
 func UpToExit(output []string) []string {
-	const mostLater = 30
+	const mostLater, mostAfterError = 30, 4
 	var lines []string
 	for i, line := range output {
 		next := ""
@@ -81,6 +81,14 @@ func UpToExit(output []string) []string {
 	for i := len(lines) - 1; i >= max(0, len(lines)-mostLater); i-- {
 		if isFatal(lines[i]) {
 			return lines[:i+1]
+		}
+	}
+	for i := len(lines) - 1; i >= max(0, len(lines)-mostAfterError); i-- {
+		if r, _ := parse(lines[i]); r.level != routine { // as in "shutting down"
+			if r.level == severe {
+				return lines[:i+1]
+			}
+			break
 		}
 	}
 	return lines

@@ -229,7 +229,7 @@ func (s *Sorter) rank(r *report.Report) []int {
 	case f.Cause == nil:
 		return []int{2, f.Size}
 	}
-	return []int{1, len(f.Follows), f.Size}
+	return []int{1, len(f.Follows), f.Size, -min(len(f.Cause.Inputs), 1)}
 }
 
 func (s *Sorter) rowOf(rep *report.Report) *row {

@@ -120,6 +120,9 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 		}
 		return nil
 	}
+	if errors.Is(err, diagnose.ErrNeedsNoFault) { // its row has a diagnosis
+		return nil
+	}
 	if err != nil {
 		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
 		if errors.Is(err, diagnose.ErrNotReproduced) {

@@ -178,7 +178,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"
 	stopped := h.runSweep()
 	h.diagnoser.ensureReports()
-	h.runner.checkOpening()
+	h.diagnoser.checkOpening()
 	h.diagnoser.noteUndiagnosed()
 	h.checkCleanups()
 	if stopped == "" {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
@@ -27,7 +28,8 @@ func (rn *runner) noteOpening(r *run) {
 
 // checkOpening repeats that run after a sweep with failures. If the body has filled a cache in it, all
 // later runs agree with each other, but not with a rerun command or a saved failure, which run first.
-func (rn *runner) checkOpening() {
+func (dg *diagnoser) checkOpening() {
+	rn := dg.runner
 	s := rn.sweep
 	first := rn.opening
 	diagnoses := rn.sweeping() && rn.set.Shrink != 0 && s.Count.Failed > 0
@@ -46,9 +48,24 @@ func (rn *runner) checkOpening() {
 	if again.Fingerprint() == first.fingerprint || again.Abandoned {
 		return
 	}
+	for _, rep := range slices.Clone(s.Reports) {
+		if rep.Saved == "" && dg.failsOnlyHere(rep) {
+			dg.compareOnce(input{Run: report.Run{Seed: rep.Seed}}, rep.Symptom())
+		}
+	}
 	where := "the report of a failure compares two runs"
 	if len(rn.comparisons) == 0 {
 		where = rn.compareRuns(first.Seed, first.request)
 	}
 	rn.console.notice(notice.FirstRunDiffers.With(first.Seed, where))
+}
+
+// failsOnlyHere reports whether the seed of a report passes as the first run of a new process.
+//
+//dst:ignore wallclock outside of worlds
+func (dg *diagnoser) failsOnlyHere(rep *report.Report) bool {
+	in := dg.request(input{Run: report.Run{Seed: rep.Seed}})
+	deadline := time.Now().Add(min(time.Minute+dg.longest, dg.timeLeft()/4))
+	fresh := dg.pool.CompareFresh(rep.Seed, in, nil, deadline)
+	return fresh != nil && fresh.Summary.Passed
 }

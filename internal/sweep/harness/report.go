@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/report"
@@ -43,7 +44,7 @@ func logTail(o *trial.Outcome) string {
 	if f.Kind == event.TimedOut {
 		return o.Journal.Progress(sched.Epoch+int64(f.At), logLines)
 	}
-	return o.Journal.Excerpt(sched.Epoch+int64(f.At), logLines)
+	return o.Journal.Excerpt(sched.Epoch+int64(f.At), logLines, errlog.IsStack)
 }
 
 func (rp *reporter) newReport(r *run) *report.Report {

@@ -76,6 +76,11 @@ func nextSeed(row triage.Subject) (Task, bool) {
 	if i := lacking(matches); i >= 0 {
 		return Task{Sample: samples[i], Reason: Confirm}, true
 	}
+	if !slices.ContainsFunc(resolved, needsMoreThanInputs) {
+		// Any seed fits such a cause, so a bug that needs a fault can hide behind it.
+		i := slices.IndexFunc(samples, func(x report.Sample) bool { return x.Faults > 0 })
+		return Task{Sample: samples[max(i, 0)], Reason: Confirm, Screen: true}, i >= 0
+	}
 	dissimilar := func(x report.Sample) bool {
 		return !slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Faults.Broad() == x.Families.Broad() })
 	}
@@ -88,6 +93,10 @@ func explains(f *report.Finding, x report.Sample) bool {
 }
 
 func matches(f *report.Finding, x report.Sample) bool { return f.Matches(x.Families) }
+
+func needsMoreThanInputs(f *report.Finding) bool {
+	return len(f.Cause.Inputs) == 0 || !f.Cause.IsFaultFree()
+}
 
 // isClear reports whether a diagnosis has found a cause with few faults.
 func isClear(f *report.Finding) bool { return f.Cause != nil && f.Size <= clearSize }

@@ -70,6 +70,7 @@ func newJob(t Task, limit diagnose.Budget) Job {
 	default:
 		limit.Fruitless = reruns
 	}
+	limit.Screen = t.Screen
 	return Job{Task: t, Limit: limit}
 }
 

@@ -33,6 +33,7 @@ type Task struct {
 	report.Sample
 	Reason     Reason
 	Spare      bool               // another seed can follow the first of its message
+	Screen     bool               // it is diagnosed only if it needs its faults
 	Checkpoint *shrink.Checkpoint // nil until it is postponed
 	CPU        time.Duration      // of its turns
 	Closed     bool               // its run has been explained as it is
@@ -43,6 +44,7 @@ type Task struct {
 func Postpone(tasks []Task, job Job, checkpoint *shrink.Checkpoint, cpu time.Duration) []Task {
 	t := job.Task
 	t.CPU += cpu
+	t.Screen = false
 	t.Reason = max(t.Reason, Retry)
 	t.Closed = job.Limit.Turn == diagnose.Closing
 	if !t.Closed {

@@ -4,9 +4,12 @@ package diagnosis
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -183,6 +186,41 @@ func init() {
 				return io.ErrUnexpectedEOF
 			}
 			return nil
+		})
+	}})
+	add("inputs that must differ", scenario{want: []string{"IntN(16777216) = "}, not: []string{"distance=0)"}, body: func(w *dst.World) {
+		a := w.Rand().IntN(1 << 24)
+		b := w.Rand().IntN(1 << 24)
+		if a>>20 == b>>20 {
+			w.Failf("a key is overwritten (%s)", fmt.Sprint("distance=", a-b))
+		}
+	}})
+	add("inputs that are equal", scenario{want: []string{"@source", "@target"}, body: func(w *dst.World) {
+		from := w.Rand().IntN(10) // @source
+		to := w.Rand().IntN(10)   // @target
+		if from == to {
+			w.Failf("money is created")
+		}
+	}})
+	add("input in a payload", scenario{want: []string{"UintN(256) = 126 (@oneByte)"}, body: func(w *dst.World) {
+		for range 30 {
+			payload := make([]uint, 1+w.Rand().IntN(32))
+			for i := range payload {
+				payload[i] = w.Rand().UintN(256) // @oneByte
+			}
+			if slices.Contains(payload, 126) {
+				w.Fatalf("the frame ends early")
+			}
+		}
+	}})
+	add("input of an HTTP request", scenario{want: []string{"IntN(20) = 13", "app > server  GET /13"}, body: func(w *dst.World) {
+		w.Host("server", func() error { return http.ListenAndServe(":80", nil) }).WaitTCP(80) //nolint:gosec // a test
+		w.Host("app").Do(func() {
+			n := w.Rand().IntN(20)
+			check(must(http.Get(fmt.Sprint("http://server/", n))).Body.Close()) //nolint:noctx // a test
+			if n == 13 {
+				w.Failf("the page is missing")
+			}
 		})
 	}})
 	add("unique inputs", scenario{want: []string{"It fails because …crash"}, not: []string{"the test drew"}, body: func(w *dst.World) {

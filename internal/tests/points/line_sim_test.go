@@ -134,8 +134,8 @@ func init() {
 }
 
 func TestFaultAtALineIsSaved(t *testing.T) {
-	p := saveFailure(t, "election", `before a runs "line_sim_test.go:propose+6"`, " stall ")
-	if saved := child.ReadFile(t, p.file()); !strings.Contains(saved, `before a runs "line_sim_test.go:propose+6"`) {
+	p := saveFailure(t, "election", "line_sim_test.go:propose+6 woke", "dst.Replay")
+	if saved := child.ReadFile(t, p.file()); !strings.Contains(saved, `before a runs "line_sim_test.go:propose+6"`) || !strings.Contains(saved, " stall ") {
 		t.Errorf("the file has no step at the line:\n%s", saved)
 	}
 	p.replay(report.Applied).Has(t, "an entry has the wrong term")

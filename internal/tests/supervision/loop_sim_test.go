@@ -127,7 +127,7 @@ func TestUnrelatedCrashLoopIsNotBlamed(t *testing.T) {
 
 // The dependents' messages differ in a host's name, so they share a line of the table.
 func TestAdvisedPatternCoversAllExitsOfAChain(t *testing.T) {
-	out := child.RunIn(t, t.TempDir(), "loop chain", nil, "-dst.seeds=2", "-dst.shrink=10s").Out
+	out := child.RunIn(t, t.TempDir(), "loop chain", nil, "-dst.seeds=2", "-dst.shrink=5m").Out
 	flag := regexp.MustCompile(`'(-dst.known=[^']+)'`).FindStringSubmatch(out)
 	if flag == nil {
 		t.Fatalf("no pattern is advised:\n%s", out)

@@ -96,6 +96,17 @@ func init() {
 		dst.Run(t, func(w *dst.World) { retries(w, "/charge", "/refund") }, dst.Seeds(20))
 	}
 	child.Tests["with or without a crash"] = func(t *testing.T) { dst.Run(t, withOrWithoutCrash, dst.Seeds(40)) }
+	child.Tests["crash behind an input"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			isBroken := w.Rand().IntN(4) == 3
+			if w.Seed()%4 == 0 { // these seeds cost more, so they are not diagnosed first
+				isBroken = withFaults(w, appender(nil), dst.Crashes).Count(dst.Crashes) > 0
+			}
+			if isBroken {
+				w.Fatalf("an entry is missing")
+			}
+		}, dst.Seeds(8))
+	}
 	child.Tests["one deadlock"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { deadlocks(w, false) }, dst.Seeds(8))
 	}
@@ -114,7 +125,13 @@ func init() {
 func TestFaultIsNotAvoidedIfSeedFailsWithoutIt(t *testing.T) {
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "with or without a crash", nil, diagnosed)
-	r.Has(t, "It fails because", "has the same failure without faults").HasNot(t, "-dst.avoid")
+	r.Has(t, "It fails because", "fails with the same message without faults").HasNot(t, "-dst.avoid")
+}
+
+func TestInputDoesNotHideBugThatNeedsFault(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "crash behind an input", nil, diagnosed).Has(t, "requires crash", "requires no fault")
+	rowsOf(t, r, 2)
 }
 
 func TestDeadlockHasOneRow(t *testing.T) {

@@ -1,0 +1,71 @@
+package shrink
+
+import (
+	"cmp"
+
+	"github.com/dstkit/dst/internal/event/draw"
+)
+
+// A draw with fewer than fewChoices selects a case. One with more than manyChoices may be an ID. Those
+// in between also turn on an option with some probability.
+const fewChoices, manyChoices = 5, 256
+
+// isWide reports whether a test may rely on a draw being unique.
+func isWide(d draw.Draw) bool { return d.Bound == 0 || d.Bound > manyChoices }
+
+// An end is a side of the range of a draw.
+type end uint8
+
+const (
+	firstChoice end = iota
+	lastChoice
+)
+
+// ends gives values at an end of their ranges to the draws of a run, in their order.
+type ends struct {
+	end   end
+	wide  map[uint64]uint64    // the number of wide draws so far, by their bound
+	sites map[draw.Site]uint64 // numbered from 1
+}
+
+func newEnds(e end) *ends {
+	return &ends{end: e, wide: map[uint64]uint64{}, sites: map[draw.Site]uint64{}}
+}
+
+// next returns the value for a draw. Wide draws get different ones.
+func (e *ends) next(d draw.Draw) uint64 {
+	e.sites[d.Site] = cmp.Or(e.sites[d.Site], uint64(len(e.sites))+1)
+	distance := e.wide[d.Bound]
+	switch {
+	case d.Bound == 0:
+		e.wide[0]++
+		distance |= distance << 32 // some methods use only one half
+	case isWide(d) && e.end == lastChoice:
+		// These spread over the upper half, since a bug may need two draws to be close.
+		e.wide[d.Bound]++
+		distance = distance%8*(d.Bound/16) + distance/8%(d.Bound/16)
+	case isWide(d):
+		e.wide[d.Bound]++
+		distance %= d.Bound
+	case e.end == lastChoice && d.Bound > 2:
+		// Adjacent sites take turns at the last two choices, since a bug may need them to be equal.
+		distance = e.sites[d.Site] % 2
+		if d.Value == d.Bound-1-distance {
+			distance = 1 - distance
+		}
+	}
+	if e.end == lastChoice {
+		return d.Bound - 1 - distance
+	}
+	return distance
+}
+
+// valuesAt returns the value at an end for each draw of a run.
+func valuesAt(e end, run []draw.Draw) []uint64 {
+	values := make([]uint64, len(run))
+	all := newEnds(e)
+	for i, d := range run {
+		values[i] = all.next(d)
+	}
+	return values
+}
