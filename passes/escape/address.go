@@ -16,6 +16,11 @@ func (c *checker) conversion(call *ast.CallExpr, to types.Type, stack []ast.Node
 	if !isBasic(to, types.Uintptr) || len(call.Args) != 1 || c.fx.Std() || !isBasic(c.pass.TypesInfo.TypeOf(call.Args[0]), types.UnsafePointer) {
 		return
 	}
+	c.numericAddress(call, stack)
+}
+
+// numericAddress judges the use of a call that returns an address as a number.
+func (c *checker) numericAddress(call *ast.CallExpr, stack []ast.Node) {
 	if what := c.numberUse(call, stack); what != "" {
 		c.found(call, report.Always, what+": addresses differ from run to run")
 	}

@@ -28,6 +28,9 @@ func (c *checker) call(call *ast.CallExpr, stack []ast.Node) {
 		return
 	}
 	c.format(call, fn)
+	if fn.FullName() == "(reflect.Value).Pointer" && !c.fx.Std() {
+		c.numericAddress(call, stack)
+	}
 	if fn.Pkg() == nil || fn.Signature().Recv() != nil {
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"other/escape/lib"
 	"plugin"
+	"reflect"
 	"runtime"
 	"runtime/debug"
 	"strconv"
@@ -179,3 +180,9 @@ func hash64(x uint64) uint64 { h := fnv.New64(); h.Write([]byte{byte(x)}); retur
 func printNumber(p *int) string {
 	return fmt.Sprintf("%x", uintptr(unsafe.Pointer(p))) // want `prints an address`
 }
+
+func reflected(h *handle) uint64 {
+	return uint64(reflect.ValueOf(h).Pointer()) >> 4 // want `takes an address as a number`
+}
+
+func same(a, b *handle) bool { return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer() }
