@@ -437,10 +437,7 @@ func (h *Host) lastOutput() (out life.Output) {
 	} else if n > 0 {
 		out.Line = lines[n-1]
 		out.Words = cause.LastWords(lines)
-		out.Quote = errlog.Quote(out.Line)
-		if own := errlog.UpToExit(lines[earlier:]); len(own) > 0 {
-			out.Quote = errlog.Quote(own[len(own)-1])
-		}
+		out.Quote = cmp.Or(errlog.Reason(lines[earlier:]), errlog.Quote(out.Line))
 		out.Clause = fmt.Sprintf("; last output: %.200q", out.Quote)
 		out.FormerClause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}

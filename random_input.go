@@ -53,6 +53,7 @@ func (in *inputs) replace(seeded hook.Input) uint64 {
 	d := draw.Draw{Input: seeded, Seeded: seeded.Value}
 	if planned, ok := in.planned[d.Key]; ok && planned.Bound == d.Bound {
 		d.Input = planned
+		w.out.HasPlannedInput = true
 	}
 	if !w.request.Inputs || len(w.out.Inputs) == maxInputs {
 		return d.Value

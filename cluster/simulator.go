@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"cmp"
+
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
@@ -35,11 +37,7 @@ func (n *Node) lastWords() string {
 	for _, l := range n.Output() {
 		lines = append(lines, l.Text)
 	}
-	lines = errlog.UpToExit(lines)
-	if len(lines) == 0 {
-		return "none"
-	}
-	return errlog.Quote(lines[len(lines)-1])
+	return cmp.Or(errlog.Reason(lines), "none")
 }
 
 // hasRestored reports whether a node has loaded a snapshot since its last command.

@@ -23,7 +23,8 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	}
 	c := new(cause.Requirements)
 	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
-	if q.drawn() {                                        // the faults only keep the program's draws in place
+
+	if q.drawn() { // the faults only keep the program's draws in place
 		injected = 0
 	}
 	families := injected | scriptedFamilies(d.Evidence)
@@ -87,7 +88,8 @@ func interruptedRequest(evidence []report.Evidence) string {
 func (q *inquiry) deadlockedLine(evidence []report.Evidence) string {
 	i := slices.IndexFunc(evidence, func(v report.Evidence) bool { return v.Topic == report.Deadlock })
 	kind := q.failure.Kind
-	if i < 0 || kind != event.Leak && kind != event.Hang && kind != event.TimedOut {
+	isAboutWaiting := kind == event.Leak || kind == event.Hang || kind == event.TimedOut
+	if i < 0 || !isAboutWaiting {
 		return ""
 	}
 	var lines []string

@@ -25,16 +25,16 @@ const (
 type ends struct {
 	end   end
 	wide  map[uint64]uint64    // the number of wide draws so far, by their bound
-	sites map[draw.Site]uint64 // numbered from 1
+	turns map[draw.Site]uint64 // the number of a site, plus that of its draws so far
 }
 
 func newEnds(e end) *ends {
-	return &ends{end: e, wide: map[uint64]uint64{}, sites: map[draw.Site]uint64{}}
+	return &ends{end: e, wide: map[uint64]uint64{}, turns: map[draw.Site]uint64{}}
 }
 
 // next returns the value for a draw. Wide draws get different ones.
 func (e *ends) next(d draw.Draw) uint64 {
-	e.sites[d.Site] = cmp.Or(e.sites[d.Site], uint64(len(e.sites))+1)
+	e.turns[d.Site] = cmp.Or(e.turns[d.Site], uint64(len(e.turns))) + 1
 	distance := e.wide[d.Bound]
 	switch {
 	case d.Bound == 0:
@@ -48,8 +48,9 @@ func (e *ends) next(d draw.Draw) uint64 {
 		e.wide[d.Bound]++
 		distance %= d.Bound
 	case e.end == lastChoice && d.Bound > 2:
-		// Adjacent sites take turns at the last two choices, since a bug may need them to be equal.
-		distance = e.sites[d.Site] % 2
+		// Adjacent sites, and the draws of each, take turns at the last two choices, since a bug may need
+		// two draws to be equal.
+		distance = e.turns[d.Site] % 2
 		if d.Value == d.Bound-1-distance {
 			distance = 1 - distance
 		}

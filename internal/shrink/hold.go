@@ -18,7 +18,8 @@ type dealing func(*draw.Table, draw.Draw) (value uint64, ok bool)
 // A dealtRun is a rerun whose draws have been recorded.
 type dealtRun struct {
 	trial.Summary
-	draws []draw.Draw // up to its failure
+	draws      []draw.Draw // up to its failure
+	lacksFault bool        // that its plan keeps, as when the point of a step has a name that the test has drawn
 }
 
 // runDealt runs an input whose draws come from those of an earlier run. The result is zero if time has
@@ -41,6 +42,7 @@ func (s *Search) runDealt(in trial.Input, earlier []draw.Draw, deal func() deali
 	}
 	o := s.Observe(req)
 	r := dealtRun{Summary: o.Summary(), draws: o.InputsToFailure()}
+	r.lacksFault = slices.ContainsFunc(o.Missing(), func(d sched.Decision) bool { return d.Choice == sched.ChooseFault })
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
 		r.Summary = trial.Summary{}
 	}

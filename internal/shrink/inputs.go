@@ -164,12 +164,13 @@ func (x *inputSearch) middle(group []int) int {
 	return starts[len(starts)/2]
 }
 
-// avoidsAlways reports whether a run with moved draws gets past the failure, and whether those under the
-// other timings do too.
+// avoidsAlways reports whether a run with moved draws gets past the failure despite its faults, and whether
+// those under the other timings do too.
 func (x *inputSearch) avoidsAlways(r dealtRun, group []int, e end) bool {
 	recurs := func(p sched.Plan) bool { return x.Fails(x.move(p, group, e).Summary) }
 	failsLater := r.At > x.failure().At // a program may have another bug
-	return (r.Passed || failsLater) && !slices.ContainsFunc(x.witnesses, recurs)
+	avoids := (r.Passed || failsLater) && !r.lacksFault
+	return avoids && !slices.ContainsFunc(x.witnesses, recurs)
 }
 
 // move runs a plan with some draws at an end. Their sites also give that to the draws beyond the

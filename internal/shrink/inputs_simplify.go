@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/event/trial"
 )
@@ -16,12 +17,12 @@ type simplifier struct {
 }
 
 // simplify adopts a run in which the needed draws are as small as they can be. Without faults, the others
-// get their first choices. It reports whether the run has changed.
+// get their first choices where that is safe. It reports whether the run has changed.
 func (x *inputSearch) simplify() bool {
 	const mostMoved = 64 // each is a line of a saved failure
 	x.beginPhase()
 	s := &simplifier{inputSearch: x, dealt: x.run}
-	others := slices.DeleteFunc(x.movable(firstChoice), x.isInString)
+	others := slices.DeleteFunc(x.movable(firstChoice), x.mayBePartOfName)
 	if x.Faults() == 0 && 0 < len(others) && len(others) <= mostMoved {
 		s.fails(x.moved(others, firstChoice))
 	}
@@ -36,11 +37,14 @@ func (x *inputSearch) simplify() bool {
 	return true
 }
 
-// isInString reports whether a draw is among several in a row at its site. Together, they may be a name that
-// the test relies on being unique.
-func (x *inputSearch) isInString(i int) bool {
-	continues := func(j int) bool { return 0 <= j && j < len(x.run) && x.run[j].Follows(x.run[i]) }
-	return continues(i-1) || continues(i+1)
+// mayBePartOfName reports whether a draw has few choices, and its line makes others. Together, such draws
+// may form names that the test relies on being unique.
+func (x *inputSearch) mayBePartOfName(i int) bool {
+	d := x.run[i]
+	sameLine := func(other draw.Draw) bool {
+		return other.Key != d.Key && event.Innermost(other.Stack) == event.Innermost(d.Stack)
+	}
+	return !isWide(d) && slices.ContainsFunc(x.run, sameLine)
 }
 
 // lower tries smaller values for a draw, down to its first choice.

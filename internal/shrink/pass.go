@@ -52,6 +52,7 @@ var finePasses = []pass{
 // A scenario outlasts edits, which drawn faults do not.
 var scriptPasses = []pass{
 	{"script", always, (*Search).script},
+	{"workload", isCheapAndScripted, (*Search).reduceFewOperations},
 	{"refocus", isStuck, (*Search).refocusThoroughly},
 }
 
@@ -62,6 +63,8 @@ func hasChaos(s *Search) bool { return s.ChaosFaults() > 0 }
 func isSlow(s *Search) bool { return s.opts.Slow }
 
 func isSlowAndScripted(s *Search) bool { return s.opts.Slow && s.isScripted() }
+
+func isCheapAndScripted(s *Search) bool { return !s.opts.Slow && s.isScripted() }
 
 func hasFewFaults(s *Search) bool { return s.opts.Slow && s.ChaosFaults() < Few }
 

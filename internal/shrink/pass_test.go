@@ -38,6 +38,7 @@ var passTests = []struct {
 	{pass: "script", seed: "fault:a fault:b", fails: needs("fault:b", "crash@b"), want: "crash@b preempted"},
 	{pass: "script", power: true, seed: "fault:a", fails: needs("fault:a", "unplug@a", "crash@a"), want: "crash@a preempted"},
 	{pass: "weaken", slow: true, power: true, steps: "a b", fails: needs("unplug@a unplug@b", "crash@a unplug@b"), want: "crash@a unplug@b preempted"},
+	{pass: "workload", steps: "a", seed: "operation:get operation:put", fails: needs("operation:put crash@a"), want: "operation:put crash@a preempted"},
 	{pass: "script", seed: "fault:a", fails: needs("fault:a"), want: "fault:a preempted"},
 
 	// The first loss would suffice, but the message would then name another key.

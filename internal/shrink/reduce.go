@@ -42,6 +42,13 @@ func (s *Search) round() {
 	s.countAs("noise", s.removeNoise)
 }
 
+// reduceFewOperations removes those that were needed only to keep a drawn fault in place.
+func (s *Search) reduceFewOperations() {
+	if n := len(Of(sched.ChooseOperation, s.made)); 1 < n && n <= Few {
+		s.reduce(sched.ChooseOperation)
+	}
+}
+
 func (s *Search) reduceEach(kinds []sched.Choice) {
 	for _, c := range kinds {
 		s.countAs(c.String(), func() { s.reduce(c) })

@@ -40,9 +40,6 @@ func Changes(list []Draw) []hook.Input {
 	return inputs
 }
 
-// Follows reports whether two draws are by one owner at one site.
-func (d Draw) Follows(other Draw) bool { return d.Site == other.Site && d.Owner == other.Owner }
-
 // Describe returns the call that has made some draws of one site with its results, such as "IntN(20) = 13".
 func Describe(draws []Draw) string {
 	first := draws[0]

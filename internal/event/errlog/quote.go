@@ -65,9 +65,9 @@ func isSourceLine(word string) bool {
 }
 
 // UpToExit returns the output of a process without stacks, and without what other goroutines have logged
-// after a panic or a fatal error, or just after another error. Its last line is the likeliest reason for an exit.
+// after a panic or a fatal error. Its last line is the likeliest reason for an exit.
 func UpToExit(output []string) []string {
-	const mostLater, mostAfterError = 30, 4
+	const mostLater = 30
 	var lines []string
 	for i, line := range output {
 		next := ""
@@ -83,15 +83,27 @@ func UpToExit(output []string) []string {
 			return lines[:i+1]
 		}
 	}
-	for i := len(lines) - 1; i >= max(0, len(lines)-mostAfterError); i-- {
-		if r, _ := parse(lines[i]); r.level != routine { // as in "shutting down"
-			if r.level == severe {
-				return lines[:i+1]
-			}
-			break
+	return lines
+}
+
+// Reason returns what the output of a process says about its exit, or "" if that is only a stack. An error
+// shortly before the last line counts too, since that line may only say goodbye.
+func Reason(output []string) string {
+	const recent = 4 // lines
+	lines := UpToExit(output)
+	if len(lines) == 0 {
+		return ""
+	}
+	final := lines[len(lines)-1]
+	if kind, _ := classify(final); kind == Logged {
+		return Quote(final)
+	}
+	for _, line := range slices.Backward(lines[max(0, len(lines)-recent):]) {
+		if r, _ := parse(line); r.level == severe {
+			return Quote(line) + " … " + Quote(final)
 		}
 	}
-	return lines
+	return Quote(final)
 }
 
 // IsStack reports whether a line is blank, or belongs to a stack. In the stacks of some loggers, only

@@ -44,3 +44,17 @@ func TestUpToExit(t *testing.T) {
 		}
 	}
 }
+
+func TestReason(t *testing.T) {
+	for _, c := range []struct{ output, want string }{
+		{"error: index out of date\nclosing database\ngoodbye", "error: index out of date … goodbye"},
+		{"level=ERROR msg=fatal err=EOF\nlevel=INFO msg=stopping", "ERROR fatal: EOF … stopping"},
+		{"error: timeout\ncannot listen", "cannot listen"},
+		{"error: timeout\none\ntwo\nthree\nport in use", "port in use"},
+		{"\tmain.go:3", ""},
+	} {
+		if got := Reason(strings.Split(c.output, "\n")); got != c.want {
+			t.Errorf("Reason(%q) = %q, want %q", c.output, got, c.want)
+		}
+	}
+}

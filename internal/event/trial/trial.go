@@ -158,6 +158,8 @@ type Outcome struct {
 	Packets  bytes.Buffer
 	Optional bool // Mode.Thorough has decided on a part of a ready-made check
 
+	HasPlannedInput bool // the test has made one of the draws that the plan replaces
+
 	Abandoned bool // at Input.Timeout or Input.Horizon, or at the sweep's deadline
 	Unsettled bool // that has happened to a control run, so the result may be an artifact
 	Forced    bool // Host.Boot killed a process that Input.Change was to spare

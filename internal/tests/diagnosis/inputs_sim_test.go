@@ -195,6 +195,35 @@ func init() {
 			w.Failf("a key is overwritten (%s)", fmt.Sprint("distance=", a-b))
 		}
 	}})
+	add("inputs that form names", scenario{want: []string{"the test drew IntN(28)"}, not: []string{"by 0 minutes"}, body: func(w *dst.World) {
+		minutes := map[int]int{}
+		w.Repeat(8, func(int) {
+			day := w.Rand().IntN(28)
+			minute := w.Rand().IntN(24) * 60
+			minute += w.Rand().IntN(60)
+			if earlier, ok := minutes[day]; ok {
+				w.Fatalf("a key is overwritten by %d minutes", minute-earlier)
+			}
+			minutes[day] = minute
+		})
+	}})
+	add("input in the point of a fault", scenario{want: []string{"It fails because a power loss"}, not: []string{"the test drew"}, body: func(w *dst.World) {
+		name := "/"
+		for range 8 {
+			name += string(rune('a' + w.Rand().IntN(26))) //nolint:gosec // a letter
+		}
+		written := false
+		w.Host("server", func() error {
+			if data, _ := os.ReadFile(name); written && len(data) == 0 { //nolint:gosec // a simulated file
+				w.Fatalf("the file is lost")
+			}
+			time.Sleep(time.Second)
+			check(os.WriteFile(name, []byte("data"), 0o600))
+			written = true
+			select {}
+		})
+		w.Chaos(dst.Chaos{Kinds: dst.PowerLosses, Until: 5 * time.Second}).Wait()
+	}})
 	add("inputs that are equal", scenario{want: []string{"@source", "@target"}, body: func(w *dst.World) {
 		from := w.Rand().IntN(10) // @source
 		to := w.Rand().IntN(10)   // @target

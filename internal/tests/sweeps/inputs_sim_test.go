@@ -115,6 +115,9 @@ func init() {
 	}
 	child.Tests["large input"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
+			if os.Getenv("EDITED") != "" {
+				w.Rand().IntN(2)
+			}
 			if size := w.Rand().IntN(1000); size >= 500 && os.Getenv("FIXED") == "" {
 				w.Failf("%d bytes are truncated", size)
 			}
@@ -175,4 +178,15 @@ func TestSavedFailureKeepsSmallestInput(t *testing.T) {
 		}
 		child.RunIn(t, dir, "large input", nil, "-dst.seeds=kept").Has(t, want)
 	}
+}
+
+func TestSavedInputIsSoughtAfterAnEdit(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	child.RunIn(t, dir, "large input", nil, diagnosed).Has(t, "500 bytes")
+	r := child.RunIn(t, dir, "large input", []string{"EDITED=1", "FIXED=1"}, "-dst.seeds=kept")
+	if !strings.Contains(r.Out, "the test no longer draws the inputs") {
+		t.Errorf("the file is not out of date:\n%s", r.Out)
+	}
+	child.RunIn(t, dir, "large input", []string{"EDITED=1"}, "-dst.seeds=kept").Has(t, "bytes are truncated")
 }
