@@ -17,8 +17,8 @@ import (
 func (q *inquiry) reduceInputs() {
 	s := q.search
 	q.inputs = shrink.Inputs{}
-	affordable := s.Faults() == 0 || !s.Options().Slow && q.hasFewFaults()
-	if affordable {
+	hasSpareTime := !s.Options().Slow && !q.Budget.Tight
+	if s.Faults() == 0 || hasSpareTime && q.hasFewFaults() {
 		q.allow(scheduleShare, s.Runs()+inputRuns)
 		q.inputs = s.ReduceInputs()
 	}

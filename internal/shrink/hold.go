@@ -69,22 +69,25 @@ func (s *Search) draws() []draw.Draw {
 	return s.knownDraws
 }
 
-// hold runs a variant of the smallest run with the numbers that the test has drawn there. If the variant
-// leaves some of them out and passes, it tries the latest ones first. It returns the inputs that repeat the
-// run, and whether that has failed like the target.
-func (s *Search) hold(in trial.Input, draws []draw.Draw) (inputs []hook.Input, fails bool) {
-	r := s.runDealt(in, draws, held)
-	if !s.Fails(r.Summary) && draw.Lacks(r.draws, draws) {
-		if other := s.runDealt(in, draws, latestFirst); s.Fails(other.Summary) {
-			r = other
+// hold runs a variant of the smallest run with the numbers that the test has drawn there, dealt in the
+// first way. The other ways get a try if the variant leaves some numbers out. It returns the inputs that
+// repeat the run, and whether that has failed like the target.
+func (s *Search) hold(in trial.Input, draws []draw.Draw, ways ...func() dealing) (inputs []hook.Input, fails bool) {
+	first := s.runDealt(in, draws, ways[0])
+	if s.Fails(first.Summary) || !draw.Lacks(first.draws, draws) {
+		return draw.Changes(first.draws), s.Fails(first.Summary)
+	}
+	for _, way := range ways[1:] {
+		if r := s.runDealt(in, draws, way); s.Fails(r.Summary) {
+			return draw.Changes(r.draws), true
 		}
 	}
-	return draw.Changes(r.draws), s.Fails(r.Summary)
+	return draw.Changes(first.draws), false
 }
 
 // removeFaults tries the run with only some of the faults of Chaos, but with the same draws and calls.
 // It returns the plan of that run, and whether it has adopted it.
-func (s *Search) removeFaults(kept []sched.Decision) (p sched.Plan, adopted bool) {
+func (s *Search) removeFaults(kept []sched.Decision, ways ...func() dealing) (p sched.Plan, adopted bool) {
 	p = Only(s.plan, sched.ChooseFault, kept)
 	scenario := s.scenario.Taken(&p)
 	loads := slices.DeleteFunc(slices.Clone(s.made), func(d sched.Decision) bool { return !trial.IsLoadAfterFaults(d) })
@@ -94,7 +97,7 @@ func (s *Search) removeFaults(kept []sched.Decision) (p sched.Plan, adopted bool
 	mayFail := len(loads) > 0
 	if draws := s.draws(); len(draws) > 0 {
 		var inputs []hook.Input
-		inputs, mayFail = s.hold(Variant{Plan: p, Scenario: scenario}.Input(), draws)
+		inputs, mayFail = s.hold(Variant{Plan: p, Scenario: scenario}.Input(), draws, ways...)
 		p = trial.WithInputs(p, inputs)
 	}
 	if !mayFail || !s.tryScenario(p, scenario) {
@@ -116,7 +119,7 @@ func (s *Search) releaseInputs() {
 
 // FailsWithoutFaults reports whether the run fails with the same draws and no fault of Chaos.
 func (s *Search) FailsWithoutFaults() bool {
-	_, fails := s.removeFaults(nil)
+	_, fails := s.removeFaults(nil, held)
 	return fails
 }
 
@@ -130,6 +133,6 @@ func (s *Search) NeedsNoInjection() bool {
 	if !s.Run(without).Passed {
 		return false
 	}
-	_, fails := s.hold(without, s.draws())
+	_, fails := s.hold(without, s.draws(), held, latestFirst)
 	return fails
 }

@@ -11,8 +11,8 @@ import (
 
 // The numbers of reruns for each phase of an inputSearch.
 const (
-	slowInputRuns  = 20
-	cheapInputRuns = 100
+	thriftyInputRuns = 20
+	usualInputRuns   = 100
 )
 
 // mostInputs is the number of needed draws beyond which any draw may only shift the run.
@@ -48,7 +48,7 @@ func (s *Search) ReduceInputs() (needed Inputs) {
 			return
 		}
 		x.findNeeded()
-		if x.simplify() && !s.opts.Slow { // the simpler run may fail by other draws
+		if x.simplify() && !x.isThrifty() { // the simpler run may fail by other draws
 			x.findNeeded()
 		}
 		if len(x.needed) > mostInputs {
@@ -63,10 +63,13 @@ func (s *Search) ReduceInputs() (needed Inputs) {
 	return needed
 }
 
+// isThrifty reports whether reruns are slow, other diagnoses need the time, or faults explain more.
+func (x *inputSearch) isThrifty() bool { return x.opts.Slow || x.opts.Frugal || x.Faults() > 0 }
+
 func (x *inputSearch) beginPhase() {
-	x.left = cheapInputRuns
-	if x.opts.Slow {
-		x.left = slowInputRuns
+	x.left = usualInputRuns
+	if x.isThrifty() {
+		x.left = thriftyInputRuns
 	}
 }
 
@@ -87,13 +90,13 @@ func (x *inputSearch) findWitnesses() bool {
 }
 
 // findNeeded starts with the last choices, since a first one tends to turn on an option with failures of
-// its own. A slow run cannot afford to tell those apart.
+// its own. A thrifty search cannot afford to tell those apart.
 func (x *inputSearch) findNeeded() {
 	x.needed = nil
 	x.beginPhase()
 	x.explore(x.movable(lastChoice), lastChoice)
 
-	isTooCostly := func(i int) bool { return x.opts.Slow && x.run[i].Bound >= fewChoices && !isWide(x.run[i]) }
+	isTooCostly := func(i int) bool { return x.isThrifty() && x.run[i].Bound >= fewChoices && !isWide(x.run[i]) }
 	x.beginPhase()
 	x.explore(slices.DeleteFunc(x.movable(firstChoice), isTooCostly), firstChoice)
 }

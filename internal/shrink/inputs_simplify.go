@@ -77,9 +77,9 @@ func (s *simplifier) fails(draws []draw.Draw) bool {
 	if !s.Fails(r.Summary) || isLonger {
 		return false
 	}
-	// A slow run has no time to find its needed draws again, so they must keep their places.
+	// A thrifty search has no time to find its needed draws again, so they must keep their places.
 	sameSite := func(a, b draw.Draw) bool { return a.Site == b.Site && a.Value == b.Value }
-	if s.opts.Slow && !slices.EqualFunc(r.draws, draws, sameSite) {
+	if s.isThrifty() && !slices.EqualFunc(r.draws, draws, sameSite) {
 		return false
 	}
 	s.dealt = draws

@@ -19,14 +19,14 @@ var passes = slices.Concat(heldPasses, coarsePasses, finePasses, scriptPasses)
 
 // A failure that needs only the test's draws loses all its faults at once.
 var heldPasses = []pass{
-	{"hold", hasChaos, func(s *Search) { s.removeFaults(nil) }},
+	{"hold", beginsWithChaos, func(s *Search) { s.removeFaults(nil, held) }},
 }
 
 // A slow run gets few reruns, so it first loses faults of Chaos, and then whole groups of decisions.
 var coarsePasses = []pass{
 	{"list", isSlow, (*Search).listFaults},
 	{"quirks", isSlow, (*Search).removeQuirks},
-	{"chaos", isSlow, func(s *Search) { s.tryScenario(Only(s.plan, sched.ChooseFault, nil), nil) }},
+	{"chaos", isSlowWithoutDraws, func(s *Search) { s.tryScenario(Only(s.plan, sched.ChooseFault, nil), nil) }},
 	{"refocus", isSlow, func(s *Search) { s.refocus(briefly) }},
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
@@ -58,7 +58,10 @@ var scriptPasses = []pass{
 
 func always(*Search) bool { return true }
 
-func hasChaos(s *Search) bool { return s.ChaosFaults() > 0 }
+// beginsWithChaos is false in later turns, which would only repeat the runs of the first.
+func beginsWithChaos(s *Search) bool { return s.ChaosFaults() > 0 && s.earlierRuns == 0 }
+
+func isSlowWithoutDraws(s *Search) bool { return s.opts.Slow && len(s.opts.Draws) == 0 }
 
 func isSlow(s *Search) bool { return s.opts.Slow }
 

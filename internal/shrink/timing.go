@@ -36,7 +36,7 @@ func (s *Search) RemoveShifter() (found bool) {
 	s.countAs("timings", func() {
 		for i := 0; i < len(faults) && !found; i++ {
 			var without sched.Plan
-			without, found = s.removeFaults(slices.Delete(slices.Clone(faults), i, i+1))
+			without, found = s.removeFaults(slices.Delete(slices.Clone(faults), i, i+1), held, latestFirst)
 			attempts := max(s.timings()/uint64(len(faults)), 2)
 			for n := uint64(1); n <= attempts && !found; n++ {
 				found = s.tryScenario(retimed(without, n), s.scenario.Taken(&without))
