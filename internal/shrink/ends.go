@@ -32,31 +32,45 @@ func newEnds(e end) *ends {
 	return &ends{end: e, wide: map[uint64]uint64{}, turns: map[draw.Site]uint64{}}
 }
 
-// next returns the value for a draw. Wide draws get different ones.
+// next returns the value for a draw.
 func (e *ends) next(d draw.Draw) uint64 {
 	e.turns[d.Site] = cmp.Or(e.turns[d.Site], uint64(len(e.turns))) + 1
-	distance := e.wide[d.Bound]
-	switch {
-	case d.Bound == 0:
-		e.wide[0]++
-		distance |= distance << 32 // some methods use only one half
-	case isWide(d) && e.end == lastChoice:
-		// These spread over the upper half, since a bug may need two draws to be close.
-		e.wide[d.Bound]++
-		distance = distance%8*(d.Bound/16) + distance/8%(d.Bound/16)
-	case isWide(d):
-		e.wide[d.Bound]++
-		distance %= d.Bound
-	case e.end == lastChoice && d.Bound > 2:
-		// Adjacent sites, and the draws of each, take turns at the last two choices, since a bug may need
-		// two draws to be equal.
-		distance = e.turns[d.Site] % 2
-		if d.Value == d.Bound-1-distance {
-			distance = 1 - distance
-		}
+	var distance uint64 // from the end
+	if isWide(d) {
+		distance = e.uniqueDistance(d)
+	} else if e.end == lastChoice && d.Bound > 2 {
+		distance = e.alternatingDistance(d)
 	}
 	if e.end == lastChoice {
 		return d.Bound - 1 - distance
+	}
+	return distance
+}
+
+// uniqueDistance returns another distance for each wide draw. At the last choice they spread over half of
+// the range, since a bug may need two draws to be close.
+func (e *ends) uniqueDistance(d draw.Draw) uint64 {
+	const sections = 8
+	n := e.wide[d.Bound]
+	e.wide[d.Bound]++
+	switch {
+	case d.Bound == 0:
+		return n | n<<32 // some methods use only one half
+	case e.end == firstChoice:
+		return n % d.Bound
+	}
+	width := d.Bound / 2 / sections
+	section := n % sections
+	offset := n / sections % width
+	return section*width + offset
+}
+
+// alternatingDistance lets adjacent sites, and the draws of each, take turns at the last two choices, since
+// a bug may need two draws to be equal. It never leaves a draw as it is.
+func (e *ends) alternatingDistance(d draw.Draw) uint64 {
+	distance := e.turns[d.Site] % 2
+	if d.Value == d.Bound-1-distance {
+		return 1 - distance
 	}
 	return distance
 }

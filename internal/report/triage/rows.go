@@ -216,7 +216,7 @@ func (s *Sorter) findingOf(r *report.Report) *report.Finding {
 }
 
 // rank orders the reports of a row. A saved failure comes first, since its subtest has failed. Then
-// come the clearest diagnoses.
+// come the clearest diagnoses, with those that name inputs before their equals.
 func (s *Sorter) rank(r *report.Report) []int {
 	f := s.findingOf(r)
 	switch {
@@ -229,7 +229,10 @@ func (s *Sorter) rank(r *report.Report) []int {
 	case f.Cause == nil:
 		return []int{2, f.Size}
 	}
-	return []int{1, len(f.Follows), f.Size, -min(len(f.Cause.Inputs), 1)}
+	if len(f.Cause.Inputs) > 0 {
+		return []int{1, len(f.Follows), f.Size, 0}
+	}
+	return []int{1, len(f.Follows), f.Size, 1}
 }
 
 func (s *Sorter) rowOf(rep *report.Report) *row {

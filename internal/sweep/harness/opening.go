@@ -30,7 +30,7 @@ func (rn *runner) noteOpening(r *run) {
 // later runs agree with each other, but not with a rerun command or a saved failure, which run first.
 func (dg *diagnoser) checkOpening() {
 	rn := dg.runner
-	s := rn.sweep
+	s := dg.sweep
 	first := rn.opening
 	diagnoses := rn.sweeping() && rn.set.Shrink != 0 && s.Count.Failed > 0
 	if !diagnoses || first == nil || !first.repeatable {
