@@ -107,6 +107,27 @@ func (s *Search) removeFaults(kept []sched.Decision, ways ...func() dealing) (p 
 	return s.plan, true
 }
 
+// removeOperations tries the run with the same draws, but without its operations, or else without the load
+// after the faults. Like a fault, those can change which numbers the test draws afterwards.
+func (s *Search) removeOperations() {
+	all := Of(sched.ChooseOperation, s.made)
+	attempts := [][]sched.Decision{nil}
+	if others := slices.DeleteFunc(slices.Clone(all), trial.IsLoadAfterFaults); 0 < len(others) && len(others) < len(all) {
+		attempts = append(attempts, others)
+	}
+	for _, kept := range attempts {
+		if len(all) == 0 || len(s.draws()) == 0 {
+			return
+		}
+		p := Only(s.plan, sched.ChooseOperation, kept)
+		inputs, fails := s.hold(trial.Input{Plan: &p}, s.draws(), held)
+		if fails && s.try(trial.WithInputs(p, inputs)) {
+			s.releaseInputs()
+			return
+		}
+	}
+}
+
 // releaseInputs gives back the seed's values to the draws that need not be held.
 func (s *Search) releaseInputs() {
 	most := Few

@@ -43,6 +43,7 @@ type neededDraw struct {
 // unless they are more than a reader can use.
 func (s *Search) ReduceInputs() (needed Inputs) {
 	s.countAs("inputs", func() {
+		s.removeOperations()
 		x := &inputSearch{Search: s, run: s.draws()}
 		if len(x.movable(firstChoice))+len(x.movable(lastChoice)) == 0 || !x.findWitnesses() {
 			return

@@ -185,5 +185,5 @@ func explainFresh(local tracedRun, fresh []*sweep.Result) string {
 			"state that an earlier run left: a filled cache, or else other addresses"
 	}
 	return contrast + "\n    runs differ even between new processes (" + verdicts + "), so the likely reason is " +
-		"an address used as a number (see dstvet -sim -test), or the real environment"
+		"an address used as a number (see dstvet -sim -test -tags dst), or the real environment"
 }

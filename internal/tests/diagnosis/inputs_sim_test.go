@@ -65,7 +65,7 @@ func retryEcho(w *dst.World) {
 func init() {
 	const unaided = "It fails without any random fault"
 	blame := []string{"because", "-dst.avoid"}
-	add("input after Wait", scenario{seed: 76, want: []string{unaided + "…IntN(20) = 13 (@afterWait)"}, not: blame, body: func(w *dst.World) {
+	afterWait := func(w *dst.World) {
 		w.Host("server", serveEcho).WaitTCP(7)
 		app := w.Host("app")
 		clients := app.Clients(dst.Workload{Checks: dst.Recovers, Until: 5 * time.Second},
@@ -75,7 +75,13 @@ func init() {
 		app.Do(func() {
 			_ = checkEcho(w, w.Rand().IntN(20)) // @afterWait
 		})
-	}})
+	}
+	for _, seed := range []uint64{35, 76} {
+		add(fmt.Sprint("input after Wait ", seed), scenario{
+			seed: seed, body: afterWait,
+			want: []string{unaided + "…IntN(20) = 13 (@afterWait)"}, not: []string{"because", "-dst.avoid", "the workload ran"},
+		})
+	}
 	add("input of a retry", scenario{seed: 29, want: []string{unaided + "…IntN(20) = 13 (@eachAttempt"}, not: blame, body: func(w *dst.World) {
 		w.Host("server", serveEcho).WaitTCP(7)
 		faults := w.Chaos(dst.Chaos{Hosts: []string{"server"}, Kinds: dst.Crashes, Until: 5 * time.Second})
