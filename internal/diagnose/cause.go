@@ -64,7 +64,9 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	}
 	c.Lock = q.deadlockedLine(d.Evidence)
 	tested := d.Complete || d.Leads && d.Evidence[0].Proof == report.Required
-	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested || !q.showsFaults(d.Evidence))
+	if len(c.Faults) > 0 {
+		c.Unproven = q.doubtsFaults() || !tested || !q.showsFaults(d.Evidence)
+	}
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
 }

@@ -22,9 +22,11 @@ func (x *inputSearch) simplify() bool {
 	const mostMoved = 64 // each is a line of a saved failure
 	x.beginPhase()
 	s := &simplifier{inputSearch: x, dealt: x.run}
-	others := slices.DeleteFunc(x.movable(firstChoice), x.mayBePartOfName)
-	if x.Faults() == 0 && 0 < len(others) && len(others) <= mostMoved {
-		s.fails(x.moved(others, firstChoice))
+	if x.Faults() == 0 {
+		others := slices.DeleteFunc(x.movable(firstChoice), x.mayBePartOfName)
+		if 0 < len(others) && len(others) <= mostMoved {
+			s.fails(x.moved(others, firstChoice))
+		}
 	}
 	firsts := valuesAt(firstChoice, x.run)
 	for _, n := range x.needed {

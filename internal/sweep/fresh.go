@@ -14,8 +14,8 @@ type Difference struct {
 }
 
 // CompareFresh makes a rerun the first run of a new process, which compares it with the digests of
-// another run's steps, if there are any. It returns nil if the sweep may not use workers, or if the process ends or
-// has no result by the deadline.
+// another run's steps, if there are any. It returns nil if the sweep may not use workers, or if the
+// process ends or has no result by the deadline.
 func (p *Pool) CompareFresh(seed uint64, in trial.Input, digests []uint32, deadline time.Time) *Result {
 	if p.size == 0 {
 		return nil

@@ -38,7 +38,10 @@ func (c *Clients) checkRecovery() {
 	sched.Enter()
 	c.asIfFaulted = w.faults == 0 && !w.terms.FaultFree && w.request.ListsLoadAfterFaults(c.number)
 	isDue := w.faulted() || c.asIfFaulted
-	underLoad := w.terms.AllBatches || isDue && w.healed() && c.keeps(trial.LoadAfterFaults)
+	underLoad := w.terms.AllBatches
+	if !underLoad && isDue && w.healed() {
+		underLoad = c.keeps(trial.LoadAfterFaults)
+	}
 	w.facts.Loaded = trial.Period{From: w.sw.Elapsed(), To: forever}
 	sched.Leave()
 	spared := underLoad && !w.terms.AllBatches && !w.affords(loadAfterFaults)

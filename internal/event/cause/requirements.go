@@ -54,7 +54,8 @@ const (
 
 // IsFaultFree reports whether the failure needs nothing that a healthy machine and network lack.
 func (r *Requirements) IsFaultFree() bool {
-	isFault := func(d Disturbance) bool { return d != PacketLatency && d != DiskLatency && d != Stall && d != Quirk }
+	healthy := []Disturbance{PacketLatency, DiskLatency, Stall, Quirk}
+	isFault := func(d Disturbance) bool { return !slices.Contains(healthy, d) }
 	return len(r.Faults) == 0 && !slices.ContainsFunc(slices.Concat(r.Disturbances, r.Suspects), isFault)
 }
 
