@@ -27,6 +27,8 @@ type Points struct {
 	Covered uint64 `json:"covered,omitempty"` // the number of seeds that ran with coverage
 	Code    []Site `json:"code,omitempty"`    // sorted by place
 
+	Clients []Client `json:"clients,omitempty"` // sorted by package and type
+
 	Passed uint64  `json:"passed,omitempty"` // the number of seeds whose errors are listed
 	Errors []Error `json:"errors,omitempty"` // sorted by kind and pattern
 }
@@ -82,6 +84,7 @@ func (p *Points) Merge(other *Points) error {
 	if i := slices.IndexFunc(other.List, func(p Point) bool { return p.Op == 0 }); i >= 0 {
 		return fmt.Errorf("expected an operation for the point %q, found none", other.List[i].Subject)
 	}
+	p.mergeClients(other)
 	p.Seeds, p.List = seeds, fold(slices.Concat(p.List, other.List))
 	p.AddCode(other.Code)
 	if p.Covered, p.Passed = p.Covered+other.Covered, p.Passed+other.Passed; len(other.Errors) > 0 {
@@ -221,7 +224,7 @@ func (p *Points) Line() string {
 // BlindSpots returns a few lines about the code that no seed reached, and about the errors of passing
 // seeds. Each starts with a newline.
 func (p *Points) BlindSpots() (lines string) {
-	for _, line := range slices.Concat(p.lineCoverage(), p.codeLines(), p.errorLines(errlog.Logged, "hosts"), p.errorLines(errlog.Returned, "operations")) {
+	for _, line := range slices.Concat(p.ClientLines(), p.lineCoverage(), p.codeLines(), p.errorLines(errlog.Logged, "hosts"), p.errorLines(errlog.Returned, "operations")) {
 		lines += "\n" + line
 	}
 	return lines

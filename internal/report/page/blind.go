@@ -11,6 +11,9 @@ import (
 
 // writeBlindSpots writes the tables of the code that no seed reached, and of the errors of passing seeds.
 func writeBlindSpots(b *strings.Builder, p *report.Points) {
+	for _, line := range p.ClientLines() {
+		fmt.Fprintf(b, "<p>%s</p>\n", escape(line))
+	}
 	if note := p.CodeNote(); note != "" {
 		fmt.Fprintf(b, "<p class=note>%s</p>\n", escape(note))
 	}
