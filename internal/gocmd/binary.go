@@ -41,7 +41,8 @@ func (p Program) BuildBinary(path string, args []string, wrapper Wrapper, progre
 	p.announce(t, tree, inv.Flags, progress)
 	err = wrapper(inv, progress, func(flags, env []string) error {
 		// With -c, the binary would have debugging information, and differ from that of dst test.
-		build := recordCommit(dir, slices.Clone(line), nil).override(append(flags, "-o="+path, "-exec=true", "-vet=off", "-count=1")...)
+		build := recordCommit(dir, slices.Clone(line), nil)
+		build = recordClients(t, build, nil).override(append(flags, "-o="+path, "-exec=true", "-vet=off", "-count=1")...)
 		return runChild(append([]string{t.Go(), "test"}, build.Words()...), environ(slices.Concat(vars, variables(env))), io.Discard)
 	})
 	return &Binary{path: path, t: t, tree: tree, line: line, vars: vars}, err

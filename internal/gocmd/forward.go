@@ -52,6 +52,7 @@ func (p Program) forward(command string, args []string, wrapper Wrapper, stderr 
 		})
 	case "test":
 		line = recordCommit(dir, line, inherited)
+		line = recordClients(t, line, inherited)
 		line = withoutDefaultTimeout(recordTestdata(t, line, inherited), inherited)
 		if os.Getenv(rerun.Flags) != "" && !inherited.Has("count") { // the test cache cannot see those flags
 			line = line.prepend("-count=1")

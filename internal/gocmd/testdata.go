@@ -30,9 +30,15 @@ func addLinkerFlag(line Line, inherited Flags, record string) Line {
 
 // listPackages returns the packages that a command line of go test selects.
 func listPackages(t *seam.Toolchain, line Line) (list []rerun.Package) {
-	cmd := exec.Command(t.Go(), slices.Concat([]string{"list"}, line.Chdir().Words(), []string{"-e", "-find", "-json=ImportPath,Dir"},
-		line.Flags().Args("tags", "mod", "modfile", "overlay", "race"), []string{"--"}, line.Packages())...)
-	cmd.Env = environ([]variable{{"GOROOT", t.GOROOT}, {"GOTOOLCHAIN", "local"}})
+	cmd := listCommand(t, line, "-find", "-json=ImportPath,Dir")
 	list, _ = Decode[rerun.Package](Output(cmd)) // go test repeats its errors
 	return list
+}
+
+// listCommand returns go list with some flags, for the packages of a command line of go test.
+func listCommand(t *seam.Toolchain, line Line, flags ...string) *exec.Cmd {
+	cmd := exec.Command(t.Go(), slices.Concat([]string{"list"}, line.Chdir().Words(), []string{"-e"}, flags,
+		line.Flags().Args("tags", "mod", "modfile", "overlay", "race"), []string{"--"}, line.Packages())...)
+	cmd.Env = environ([]variable{{"GOROOT", t.GOROOT}, {"GOTOOLCHAIN", "local"}})
+	return cmd
 }

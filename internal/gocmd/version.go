@@ -13,6 +13,11 @@ import (
 // Module is the toolkit's.
 const Module = "github.com/dstkit/dst"
 
+// InSimulator reports whether an import path is in that module, apart from its examples and test data.
+func InSimulator(path string) bool {
+	return Within(path, Module) && !Within(path, Module+"/examples") && !Within(path, Module+"/testdata")
+}
+
 // VersionSymbol names a variable with which the linker can set the result of [ModuleVersion].
 const VersionSymbol = Module + "/internal/gocmd.linkedVersion"
 

@@ -82,10 +82,7 @@ func (b *builder) load(t target) ([]*listedPackage, error) {
 }
 
 // simulator reports whether p is one of dst's libraries.
-func (p *listedPackage) simulator() bool {
-	return p.Name != "main" && gocmd.Within(p.ImportPath, gocmd.Module) &&
-		!gocmd.Within(p.ImportPath, gocmd.Module+"/examples") && !gocmd.Within(p.ImportPath, gocmd.Module+"/testdata")
-}
+func (p *listedPackage) simulator() bool { return p.Name != "main" && gocmd.InSimulator(p.ImportPath) }
 
 // missingSimulator reports whether p is one of dst's libraries, and the build cannot find it.
 func (p *listedPackage) missingSimulator() bool { return p.simulator() && p.Dir == "" }
