@@ -56,7 +56,7 @@ func (s *Sweep) ReportPoints(dir func() (string, error)) string {
 		return ""
 	}
 	line, more := s.points.Line(), s.points.BlindSpots()
-	if len(s.points.List)+len(s.points.Code)+len(s.points.Errors) == 0 {
+	if len(s.points.List)+len(s.points.Code)+len(s.points.Errors)+len(s.points.ClientLines()) == 0 {
 		return line + more
 	}
 	path, err := dir()

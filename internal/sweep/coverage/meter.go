@@ -107,7 +107,7 @@ func (m *Meter) scan(counters []uint32, f func(index int, p *meteredPackage, c c
 			continue
 		}
 		pkg, fn, first := load(i+1)-1, load(i+2), i+header
-		if i = first + n - 1; i >= len(counters) || pkg < 0 || pkg >= len(m.packages) || len(m.packages[pkg].sites) == 0 {
+		if i = first + n - 1; i >= len(counters) || pkg < 0 || pkg >= len(m.packages) || len(m.packages[pkg].meta.functions) == 0 {
 			continue
 		}
 		for block := range n {
@@ -145,7 +145,10 @@ func (p *meteredPackage) news() (sites []report.Site) {
 }
 
 // A coveredPackage is a package that is instrumented for coverage.
-type coveredPackage struct{ sites []codeSite }
+type coveredPackage struct {
+	meta  metadata // empty for the standard library and the simulator
+	sites []codeSite
+}
 
 // covered holds the packages in the order of their registration.
 var covered []*coveredPackage
@@ -164,6 +167,7 @@ func loadPackage(data []byte, dir string) *coveredPackage {
 		return p
 	}
 	if err == nil {
+		p.meta = meta
 		dir, err = sourceDir(meta.path, dir)
 	}
 	if err == nil {

@@ -32,7 +32,10 @@ func (rn *runner) tally(seed uint64, req trial.Request, run func() *trial.Outcom
 	}
 	p := report.PointsOf(seed, o.Points)
 	p.Code, p.Passed, p.Errors = code, 1, report.ErrorsOf(seed, o.Errors.List)
-	if testing.CoverMode() != "" {
+	p.Clients = rn.meter.Clients()
+	if coverage.OnlyForClients() {
+		p.Code = nil
+	} else if testing.CoverMode() != "" {
 		p.Covered = 1
 	}
 	return p
