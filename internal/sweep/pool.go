@@ -13,6 +13,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -55,7 +56,8 @@ func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
 	}
 	// Workers need a supervisor, and go test measures only this process.
 	profiles := []string{"cpuprofile", "memprofile", "blockprofile", "mutexprofile", "trace"}
-	if s.record == nil || s.record.file == nil || testing.CoverMode() != "" || slices.ContainsFunc(profiles, func(name string) bool { return testbin.Flag(name) != "" }) {
+	wantsCoverage := testing.CoverMode() != "" && !rerun.RecordedClients().AddsCoverage
+	if s.record == nil || s.record.file == nil || wantsCoverage || slices.ContainsFunc(profiles, func(name string) bool { return testbin.Flag(name) != "" }) {
 		p.size = 0
 	}
 	if p.size == 0 || testbin.FiltersSubtests(s.Test.Name) || set.Events != "" || set.Compare != "" {
