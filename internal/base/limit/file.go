@@ -19,6 +19,7 @@ const (
 	Recording     Size = 256 << 20 // a trace, or events
 	TraceStep     Size = 256       // in addition, for each step of the run
 	SavedFailure  Size = 16 << 20
+	Calibration   Size = 16 << 20
 	Baseline      Size = 16 << 20
 )
 
