@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 )
@@ -81,6 +82,7 @@ type (
 	planHooks = hook.Private[struct {
 		LoadEnd time.Duration // if not 0, when Chaos and the clients end; in whole milliseconds
 		Inputs  []hook.Input  // that replace those of the seed
+		Script  *calls.Script // that replaces its generated calls, or nil
 	}]
 
 	machineHooks = hook.Private[struct {

@@ -44,6 +44,7 @@ const (
 	searchRuns   = 150 // in all, or see Budget.Fruitless
 	timingRuns   = 12
 	inputRuns    = 40
+	callRuns     = 120
 	evidenceRuns = 40
 	closingRuns  = 5 // for the comparison with a passing run, and the script
 )

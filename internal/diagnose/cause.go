@@ -58,7 +58,7 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 		}
 	}
 	addDisturbances(c, d.Evidence)
-	c.Inputs = q.inputPlaces()
+	c.Inputs = append(q.inputPlaces(), q.neededMethods()...)
 	if c.Line == "" && !c.IsFaultFree() && len(q.chatter) == 0 {
 		c.Request = interruptedRequest(d.Evidence)
 	}

@@ -98,6 +98,8 @@ func (q *inquiry) explainDecisions() {
 		switch {
 		case n.choice == sched.ChoosePower, len(events) == 1 && slices.Contains(q.explained, events[0]):
 			continue
+		case n.choice == sched.ChooseOperation && len(q.shown.Calls.Made) > 0 && isGenerated(n.decisions):
+			continue // see explainCalls
 		case n.choice == sched.ChooseOperation:
 			v = q.operations(n.decisions)
 			if n.proof == report.Required && len(n.decisions) > shrink.Few {

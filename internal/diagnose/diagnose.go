@@ -140,7 +140,7 @@ func Diagnose(c Case) (*Result, error) {
 		Patience: patience, Spin: c.spinLimit(), Suspects: c.Suspects, Frugal: c.Budget.Tight,
 		Slow: c.isSlow(), Provisional: c.Budget.Turn == Provisional,
 		Target: first.Summary(), Start: shrink.Variant{Plan: *c.Plan, Scenario: c.Scenario},
-		Draws: first.InputsToFailure(),
+		Draws: first.InputsToFailure(), Calls: first.CallsToFailure(),
 	})
 
 	if c.Budget.Screen && q.search.FailsWithoutFaults() {

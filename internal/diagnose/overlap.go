@@ -34,7 +34,7 @@ func (q *inquiry) explainOverlap() {
 		return
 	}
 	end := func(e *event.Event) int64 { return int64(cmp.Or(e.End, q.failure.At)) }
-	ops := filter(q.run.Operations, func(e *event.Event) bool { return e.At <= q.failure.At })
+	ops := filter(q.run.Operations, func(e *event.Event) bool { return e.At <= q.failure.At && !q.isIdle(e) })
 	words := event.Words(q.failure.Message)
 	var best []*event.Event
 	for _, e := range slices.Backward(last(ops, 1000)) {

@@ -107,6 +107,7 @@ func (q *inquiry) minimize() {
 		}
 		s.Refine()
 	}
+	q.reduceCalls()
 	q.reduceInputs()
 	affordsDraws := !q.search.Options().Slow || s.Faults() == 0 && !q.Budget.Tight
 	if !hunted && affordsDraws {

@@ -145,7 +145,7 @@ var topics = []topic{
 		required: strengths{provenDraw, provenDraw}, observed: asSuspect, leads: specific, opening: failsAfter,
 	},
 	{
-		name: report.Input, find: []search{(*inquiry).explainInputs},
+		name: report.Input, find: []search{(*inquiry).explainCalls, (*inquiry).explainInputs},
 		required: asInput, observed: asInput, leads: specific, opening: failsGiven,
 	},
 	{

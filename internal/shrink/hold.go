@@ -94,7 +94,7 @@ func (s *Search) removeFaults(kept []sched.Decision, ways ...func() dealing) (p 
 	if p.KeepsAll(sched.ChooseOperation) {
 		p.Keep = append(slices.DeleteFunc(p.Keep, trial.IsLoadAfterFaults), loads...)
 	}
-	mayFail := len(loads) > 0
+	mayFail := len(loads) > 0 || trial.ScriptOf(&p) != nil
 	if draws := s.draws(); len(draws) > 0 {
 		var inputs []hook.Input
 		inputs, mayFail = s.hold(Variant{Plan: p, Scenario: scenario}.Input(), draws, ways...)

@@ -17,9 +17,11 @@ type pass struct {
 // passes lists the passes in their order. Those that can remove most come first.
 var passes = slices.Concat(heldPasses, coarsePasses, finePasses, scriptPasses)
 
-// A failure that needs only the test's draws loses all its faults at once.
+// A failure that needs only the test's draws or generated calls loses all its faults at once.
 var heldPasses = []pass{
+	{"calls", generatesCalls, (*Search).listCalls},
 	{"hold", beginsWithChaos, func(s *Search) { s.removeFaults(nil, held) }},
+	{"calls", listsCallsWithoutFaults, func(s *Search) { s.ReduceCalls() }},
 }
 
 // A slow run gets few reruns, so it first loses faults of Chaos, and then whole groups of decisions.

@@ -100,6 +100,7 @@ func TestPasses(t *testing.T) {
 func TestEachPassHasATest(t *testing.T) {
 	tested := map[string]bool{"list": true, "settle": true} // these make no reruns, and have their own tests
 	tested["hold"] = true                                   // it needs a test's draws, as in internal/tests/diagnosis
+	tested["calls"] = true                                  // likewise, as in internal/tests/generated
 	for _, tt := range passTests {
 		tested[tt.pass] = true
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/draw"
@@ -19,6 +20,7 @@ type Options struct {
 	Target   trial.Summary            // of the run that failed
 	Start    Variant                  // that it has followed
 	Draws    []draw.Draw              // that the test has made in it
+	Calls    []calls.Made             // that were generated in it
 	Slow     bool                     // there is time for few reruns
 	Frugal   bool                     // other diagnoses need the time more than a slow run needs fewer operations
 	Extent   trial.Extent             // of the reruns that Run makes
@@ -60,6 +62,8 @@ type Search struct {
 
 	knownDraws []draw.Draw // see draws
 	drawsKey   uint64      // of their run
+
+	hasFewestCalls bool
 
 	earlierRuns int // see AllRuns
 }

@@ -53,6 +53,7 @@ func rerunJob(seed uint64, req trial.Input) Job {
 	if req.Plan != nil {
 		job.LoadEnd = hook.Of(req.Plan).LoadEnd
 		job.Inputs = hook.Of(req.Plan).Inputs
+		job.Script = hook.Of(req.Plan).Script
 	}
 	return job
 }

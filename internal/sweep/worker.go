@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
@@ -33,6 +34,7 @@ type Job struct {
 	Plan    *planFields   `json:",omitzero"` // carries Rerun.Plan
 	LoadEnd time.Duration `json:",omitzero"` // of that plan
 	Inputs  []hook.Input  `json:",omitzero"` // likewise
+	Script  *calls.Script `json:",omitzero"` // likewise
 	Until   int64         `json:",omitzero"` // that of the sweep, in Unix milliseconds
 	Digests []uint32      `json:",omitzero"` // of the steps with which to compare a rerun
 }
@@ -94,6 +96,7 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 		if j.Plan != nil {
 			hook.Of(j.Rerun.Plan).LoadEnd = j.LoadEnd
 			hook.Of(j.Rerun.Plan).Inputs = j.Inputs
+			hook.Of(j.Rerun.Plan).Script = j.Script
 		}
 		r, announcement := run(j)
 		if announcement != "" {

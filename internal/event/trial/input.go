@@ -77,7 +77,10 @@ func (in Input) Key() uint64 {
 // planKey is equal for plans that keep the same decisions, in any order.
 func planKey(p *sched.Plan) uint64 {
 	const factor = 31
-	key := maphash.String(keySeed, fmt.Sprintf("%v %t %t %d %v %v", p.Kinds, p.Stalls, p.Quirks, p.Salt, p.Calm, *hook.Of(p)))
+	hooks := *hook.Of(p)
+	hooks.Script = nil // it would print as an address
+	key := maphash.String(keySeed, fmt.Sprintf("%v %t %t %d %v %v", p.Kinds, p.Stalls, p.Quirks, p.Salt, p.Calm, hooks))
+	key = key*factor + maphash.String(keySeed, ScriptOf(p).String())
 	for _, list := range [][]sched.Decision{p.Keep, p.Drop} {
 		key *= factor
 		for _, d := range list {

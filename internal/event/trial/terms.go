@@ -44,6 +44,7 @@ type Terms struct {
 func (in Input) FaultFree() Input {
 	plan := sched.Whole()
 	plan.KeepAll(sched.ChooseFault, false)
+	hook.Of(plan).Script = ScriptOf(in.Plan)
 	terms := in.Terms
 	terms.FaultFree = true
 	return Input{Mode: in.Mode, Bytes: in.Bytes, Timeout: in.Timeout, Plan: plan, Terms: terms}

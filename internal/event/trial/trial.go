@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
@@ -36,6 +37,8 @@ type Request struct {
 
 	// Deal, if set, is called before each world of a run that records its inputs, and returns their dealer.
 	Deal func() draw.Dealer
+
+	Calls *calls.Setup // for a generated workload, or nil
 }
 
 // A Record says what to record or show of a run. None of it changes the run.
@@ -128,6 +131,7 @@ type Outcome struct {
 	Journal  journal.Journal
 	Events   *event.Run  // if requested
 	Inputs   []draw.Draw // likewise
+	Calls    calls.Log   // of a generated workload
 	Failures []event.Failure
 	Omitted  int       // failures beyond maxFailures
 	causes   cause.Set // of Failures, once they have reached that number

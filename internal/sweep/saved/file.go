@@ -1,6 +1,7 @@
 package saved
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
@@ -18,6 +20,7 @@ import (
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/calibration"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -43,10 +46,12 @@ import (
 // version 8 faults of datagrams, and version 9 "real" lines. Version 11 adds steps at lines, stalls
 // and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 to 12, the
 // version is also the [generation.Generation] of the run. Version 13 adds "draw" lines to plans, and a
-// line "generation" for one before 12. A run is written as the oldest version from 4 on that can hold it.
+// line "generation" for one before 12. Version 14 adds the line "listed calls", and a "call" line for each
+// call of a generated workload. A run is written as the oldest version from 4 on that can hold it.
 // Any line may be or end with a comment.
 const (
-	version         = 13
+	version         = 14
+	inputsVersion   = 13
 	quirksVersion   = 12
 	realVersion     = 9
 	datagramVersion = 8
@@ -68,6 +73,8 @@ const (
 	chaosLine       = "chaos %d"
 	chaosPrefix     = "chaos "
 	generationLine  = "generation %d"
+	scriptLine      = "listed calls"
+	callPrefix      = "call "
 	endLine         = "end"
 )
 
@@ -148,6 +155,7 @@ func (s *Failure) parse(content string) error {
 	lines := strings.Split(content, "\n")
 	ended, hasPlan, first := false, false, true
 	var scenario point.Scenario
+	var script *calls.Script
 	var body strings.Builder
 	for i, whole := range lines {
 		whole = strings.TrimSpace(whole)
@@ -214,6 +222,17 @@ func (s *Failure) parse(content string) error {
 			if s.Generation < realVersion || s.Generation >= quirksVersion {
 				return fmt.Errorf("line %d: expected a generation from %d to %d, found %q", i+1, realVersion, quirksVersion-1, line)
 			}
+		case line == scriptLine:
+			script = cmp.Or(script, new(calls.Script))
+			kept = whole
+		case strings.HasPrefix(line, callPrefix):
+			c, err := calibration.ParseLine(whole)
+			if err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+			script = cmp.Or(script, new(calls.Script))
+			script.Calls = append(script.Calls, c)
+			kept = whole
 		case line == endLine:
 			ended = true
 		default:
@@ -237,7 +256,7 @@ func (s *Failure) parse(content string) error {
 		s.Generation = generation.Generation(max(s.Version, realVersion)) //nolint:gosec // it is below version
 	}
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
-	s.Plan = s.Scenario.Plan(*s.Plan)
+	s.Plan = s.Scenario.Plan(trial.WithScript(*s.Plan, script))
 	return err
 }
 
@@ -266,8 +285,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case len(trial.InputsOf(s.Plan)) > 0:
+	case trial.ScriptOf(s.Plan) != nil:
 		return version
+	case len(trial.InputsOf(s.Plan)) > 0:
+		return inputsVersion
 	case s.Generation == generation.Current:
 		return quirksVersion
 	case s.Generation.Has(generation.Numbers):
@@ -348,6 +369,9 @@ func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mod
 		if scenario.Chaos > 0 {
 			s.body += fmt.Sprintf(chaosLine+"\n", scenario.Chaos+1)
 		}
+	}
+	if script := trial.ScriptOf(plan); script != nil {
+		s.body += scriptLine + "\n" + script.String()
 	}
 	s.body += string(lines)
 	return nil
