@@ -120,7 +120,7 @@ type Clients struct {
 // test's body. It panics if the host is down, or if load or ops are invalid.
 func (h *Host) Clients(load Workload, ops ...Op) *Clients {
 	h.w.in()
-	c := h.newClients(newOrigin(), load, ops)
+	c := h.newClients(newOrigin(), h.prepareGenerated(load, ops), ops)
 	c.Start()
 	return &Clients{h.w, c}
 }
@@ -142,7 +142,7 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clien
 	var operations []workload.Op
 	for _, op := range ops {
 		do := func(ctx context.Context, c workload.Call) error { return op.Do(ctx, Call(c)) }
-		operations = append(operations, workload.Op{Name: op.Name, Weight: cmp.Or(op.Weight, 1), Do: do})
+		operations = append(operations, workload.Op{Name: op.Name, Weight: cmp.Or(op.Weight, 1), Do: do, HasDeadline: h.w.deadlineOf(op)})
 	}
 	c := h.w.checker.Add(chaosHost{h.m, h}, origin.caller, config, operations)
 	// A process's first goroutine gets special random numbers, so it must not be an operation.

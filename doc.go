@@ -44,6 +44,7 @@
 //
 // Package [github.com/dstkit/dst/oracle] checks the responses and the stored data. For a replicated
 // service, package [github.com/dstkit/dst/cluster] supplies the hosts, clients, faults and oracles.
+// Package [github.com/dstkit/dst/autocall] generates the operations from a Go client.
 //
 // # Running
 //
@@ -77,6 +78,7 @@
 //	-dst.avoid=FAULTS   leave out the faults that a known bug requires (see Avoid)
 //	-dst.verify         confirm a fix with the saved failures and enough fresh seeds
 //	-dst.mutate         report whether the test detects planted faults
+//	-dst.calibrate      write the calibration file of package autocall
 //	-dst.points         report fault points, errors and, with -cover, unreached code
 //	-dst.notices=LIST   make notices fail or hide them, as in all=fail,shard=hide
 //	-dst.json=FILE      append results to FILE, as JSON lines

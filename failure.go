@@ -103,6 +103,11 @@ func (s *status) keepAt(index int, f event.Failure) {
 	f.Grade = gradeOf(f)
 	f.InOperation = inOperation()
 	f.Reporter = sched.CurrentGoroutine()
+	if !s.failed && !s.ended.Load() && w.isCalibratedPanic(f) { // later failures may only follow from it
+		w.out.SetAside = append(w.out.SetAside, f)
+		s.stop()
+		return
+	}
 	if !w.out.IsKnown(f) {
 		w.checker.Failing(f)
 		if !s.failed && !s.ended.Load() {
@@ -115,6 +120,9 @@ func (s *status) keepAt(index int, f event.Failure) {
 		s.failing()
 	}
 	w.out.Insert(index, f)
+	if w.endsGenerated(f) {
+		s.stop()
+	}
 }
 
 // askServers notes what ready-made servers know about a failure.

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
@@ -45,12 +46,13 @@ type World struct {
 
 	zoneLinks []zoneLink
 
-	random   randomness
-	programs programs
-	faults   faults
-	waits    waits
-	helpers  helpers
-	recorder *record.Recorder // nil unless events were requested
+	random    randomness
+	programs  programs
+	faults    faults
+	waits     waits
+	helpers   helpers
+	generated *calls.Run       // nil without a workload of package autocall
+	recorder  *record.Recorder // nil unless events were requested
 
 	// These parts judge the run.
 	status     status

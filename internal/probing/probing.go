@@ -34,11 +34,13 @@ const (
 	Fault   // the site is a kind of Chaos that could apply; true if it took effect
 	Turn    // the site is an operation of Host.Clients; true if it succeeded outside the checks
 	Profile // the site is the run's profile; true if one of its main kinds took effect
+
+	Method // the site is a method of a generated workload; true if a call of it succeeded
 )
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress", "Fault", "Turn", "Profile"}[k]
+		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress", "Fault", "Turn", "Profile", "Method"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -267,7 +267,7 @@ func (c *Clients) watchDeadline(a *attempt) {
 	w, left, patience := c.w, deadlineGrace+time.Second, c.load.Patience
 	var poll func()
 	poll = func() {
-		if !a.running() || a.op.late {
+		if !a.running() || a.op.late || a.op.HasDeadline != nil && !a.op.HasDeadline(a.id) {
 			return
 		}
 		switch {

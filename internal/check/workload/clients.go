@@ -32,6 +32,10 @@ type Op struct {
 	Name   string
 	Weight int
 	Do     func(context.Context, Call) error
+
+	// HasDeadline, if set, reports whether the operation with an ID is in a call that its deadline has
+	// to end. It is called in kernel context.
+	HasDeadline func(id int) bool
 }
 
 // A Call is a dst.Call.

@@ -148,13 +148,13 @@ func (c *Clients) chosen(t turn) bool {
 
 // An attempt is an operation in progress. Its fields are used in kernel context.
 type attempt struct {
-	op        *operation
-	client    int
-	task      Task         // nil if the host was down
-	event     *event.Event // nil unless events were requested
-	ended     bool         // the operation has returned, or its goroutine has exited
-	succeeded bool
-	problem   string
+	op         *operation
+	client, id int
+	task       Task         // nil if the host was down
+	event      *event.Event // nil unless events were requested
+	ended      bool         // the operation has returned, or its goroutine has exited
+	succeeded  bool
+	problem    string
 
 	// These say how its client has counted it, and do not change once perform has returned.
 	failed  bool
@@ -167,7 +167,7 @@ func (a *attempt) running() bool { return a.task != nil && !a.ended && a.task.Al
 
 // perform runs a turn's operation on the host, and counts its result.
 func (c *Clients) perform(t turn) *attempt {
-	a := &attempt{op: t.op, client: t.Client}
+	a := &attempt{op: t.op, client: t.Client, id: t.ID}
 	if c.launch(t, a); a.task != nil {
 		a.task.Wait("an operation of Host.Clients on " + c.h.String())
 	}

@@ -5,6 +5,7 @@ package coverage
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/linked"
@@ -34,6 +35,8 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 	var seeds uint64
 	var probes trial.Tallies
 	var programs []*linked.Program
+	var failing []string // methods of a generated workload
+	methods := 0
 	antithesis := false
 	for _, n := range all {
 		switch n.Kind {
@@ -49,6 +52,11 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 		case probing.Operation:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
 				warn(notice.OperationNeverSucceeds.With(n.Name, n.Reached))
+			}
+		case probing.Method:
+			methods++
+			if n.Good == 0 {
+				failing = append(failing, n.Name)
 			}
 		case probing.Workload:
 			if bad := n.Reached - n.Good; bad > n.Good && !allowMissed && !t.Failed() {
@@ -86,6 +94,9 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 		default:
 			probes = append(probes, n)
 		}
+	}
+	if len(failing) > 0 && seeds > 1 && !allowMissed {
+		warn(notice.MethodsNeverSucceed.With(len(failing), text.Count(methods, "method"), seeds, strings.Join(failing, ", ")))
 	}
 	if seeds == 0 || !probing.Linked && !antithesis {
 		return nil

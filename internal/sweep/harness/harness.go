@@ -62,8 +62,8 @@ type harness struct {
 	cutOff    *sweep.Result // of the seed that has outlasted -dst.time, or nil
 }
 
-// calls maps each running *testing.T to a pointer to its number of harnesses.
-var calls sync.Map
+// harnesses maps each running *testing.T to a pointer to its number of harnesses.
+var harnesses sync.Map
 
 // newHarness ends the test if a setting is invalid.
 func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
@@ -86,7 +86,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		t.Fatal("dst: Replay does not go with ExpectFailure; to keep a reproduction that does not fail the test, use KnownFailure")
 	}
 	opts.Mode = opts.Avoiding(set.Avoid)
-	if set.Verify || set.Points || set.Timed() || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON, set.Diagnose) != "" {
+	if set.Verify || set.Points || set.Calibrate || set.Timed() || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON, set.Diagnose) != "" {
 		testbin.BypassCache() // it does not track files outside the module, or the clock
 	}
 	if set.JSON == report.LogPath && !testbin.OutputShown() {
@@ -96,13 +96,14 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	opts.Schedule, opts.Twice = cmp.Or(set.Schedule, opts.Schedule), opts.Twice || set.Check
 	opts.Stalls = cmp.Or(set.Stalls, opts.Stalls)
 	opts.Profile = cmp.Or(set.Profile, opts.Profile)
-	count, _ := calls.LoadOrStore(t, new(atomic.Int32))
-	t.Cleanup(func() { calls.Delete(t) })
+	count, _ := harnesses.LoadOrStore(t, new(atomic.Int32))
+	t.Cleanup(func() { harnesses.Delete(t) })
 	se := &session{
 		t: t, state: stateOf(t), opts: opts, set: set,
 		test:     artifact.Test{Name: t.Name(), Call: int(count.(*atomic.Int32).Add(1)) - 1},
 		commands: testbin.CommandsFor(t.Name(), &set, opts.Expect != nil),
 	}
+	se.loadCalibration()
 	h := &harness{session: se, inherited: se.test.Call > 0 && se.state.get().failed}
 	h.console = &console{session: se}
 	h.runner = &runner{session: se, console: h.console, sim: sim}
@@ -167,6 +168,10 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	s := h.sweep
 	t.Cleanup(func() { s.Enter(sweep.Over) })
 	h.resume()
+	if h.set.Calibrate {
+		h.calibrate()
+		return
+	}
 	if h.set.Mutate && opts.Expect == nil {
 		h.mutate()
 		return

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -60,6 +61,7 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		req.Hooks = *rn.opts.Hooks
 		req.Draws = draws
 	}
+	req.Calls = cmp.Or(req.Calls, &rn.calls)
 	if !deadline.IsZero() {
 		req.Loading = loadUntimed
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep"
@@ -26,6 +27,7 @@ type session struct {
 	opts      Options
 	set       setting.Settings
 	commands  testbin.Commands
+	calls     calls.Setup
 	sweep     *sweep.Sweep
 	pool      *sweep.Pool
 	fuzzing   bool

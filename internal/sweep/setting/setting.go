@@ -29,7 +29,7 @@ type Settings struct {
 
 	Race                                         int // in percent
 	Verbose, Workers                             int
-	Check, Mutate, Verify, Points                bool
+	Check, Mutate, Verify, Points, Calibrate     bool
 	Budget, Shrink, Stop, Time                   time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
 	Profile, Diagnose                            string
@@ -68,33 +68,34 @@ func (o option) Set(text string) error {
 
 func init() {
 	for name, usage := range map[string]string{
-		"seed":     "run only this `seed`",
-		"seeds":    "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
-		"from":     "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
-		"time":     "run seeds for this `duration` in each test, and pass if none fails",
-		"budget":   "spend this `CPU time` on the seeds of each test and on the diagnosis of their failures",
-		"race":     "spend this `share` of -dst.budget, such as 25%, on a build with the race detector",
-		"avoid":    "leave out these `faults`, such as 'disk-error at /data/*.idx'; reports have the text for each cause",
-		"known":    "set aside the seeds whose failures all match this `regexp`",
-		"notices":  "make notices fail their tests, or hide them, by a `list` such as all=fail,shard=hide; dst help notices has the IDs",
-		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
-		"workers":  "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
-		"schedule": "use this scheduling `strategy` for every seed",
-		"profile":  "use this `profile` of Chaos for every seed",
-		"shrink":   "limit the diagnosis of each test's failures to this `duration`; 0 disables it",
-		"stop":     "stop at a debugger breakpoint at this virtual `time`, such as 3.239ms",
-		"trace":    "save each seed's trace in this `directory`, or compare it with the trace saved there",
-		"pcap":     "write each seed's packets to this `directory`, for Wireshark and tcpdump",
-		"events":   "write each seed's events to this `file`, as JSON lines",
-		"compare":  "print the first difference from the run that -dst.events wrote to this `file`",
-		"json":     "append results to this `file`, as JSON lines; - prints them, for a log",
-		"diagnose": "run no seeds, and diagnose the failures in the results of shards; `files` is a pattern, or several between colons",
-		"v":        "print a line for each seed; -dst.v=2 also streams the output of hosts",
-		"stalls":   "stall goroutines as a busy machine does; -dst.stalls=200ms sets the bound, and 0 disables all stalls",
-		"check":    "run each seed twice and compare the runs step by step",
-		"mutate":   "report whether the test detects planted faults, such as an fsync that does nothing",
-		"points":   "report the fault points that the seeds reached, and the faults that hit each",
-		"verify":   "confirm a fix with the saved failures and enough fresh seeds",
+		"seed":      "run only this `seed`",
+		"seeds":     "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
+		"from":      "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
+		"time":      "run seeds for this `duration` in each test, and pass if none fails",
+		"budget":    "spend this `CPU time` on the seeds of each test and on the diagnosis of their failures",
+		"race":      "spend this `share` of -dst.budget, such as 25%, on a build with the race detector",
+		"avoid":     "leave out these `faults`, such as 'disk-error at /data/*.idx'; reports have the text for each cause",
+		"known":     "set aside the seeds whose failures all match this `regexp`",
+		"notices":   "make notices fail their tests, or hide them, by a `list` such as all=fail,shard=hide; dst help notices has the IDs",
+		"part":      "run this `shard` of the requested seeds: 3/8 is the third of eight",
+		"workers":   "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
+		"schedule":  "use this scheduling `strategy` for every seed",
+		"profile":   "use this `profile` of Chaos for every seed",
+		"shrink":    "limit the diagnosis of each test's failures to this `duration`; 0 disables it",
+		"stop":      "stop at a debugger breakpoint at this virtual `time`, such as 3.239ms",
+		"trace":     "save each seed's trace in this `directory`, or compare it with the trace saved there",
+		"pcap":      "write each seed's packets to this `directory`, for Wireshark and tcpdump",
+		"events":    "write each seed's events to this `file`, as JSON lines",
+		"compare":   "print the first difference from the run that -dst.events wrote to this `file`",
+		"json":      "append results to this `file`, as JSON lines; - prints them, for a log",
+		"diagnose":  "run no seeds, and diagnose the failures in the results of shards; `files` is a pattern, or several between colons",
+		"v":         "print a line for each seed; -dst.v=2 also streams the output of hosts",
+		"stalls":    "stall goroutines as a busy machine does; -dst.stalls=200ms sets the bound, and 0 disables all stalls",
+		"check":     "run each seed twice and compare the runs step by step",
+		"mutate":    "report whether the test detects planted faults, such as an fsync that does nothing",
+		"calibrate": "write the calibration file of a workload of package autocall, in place of a sweep",
+		"points":    "report the fault points that the seeds reached, and the faults that hit each",
+		"verify":    "confirm a fix with the saved failures and enough fresh seeds",
 	} {
 		flag.Var(option{name, !strings.Contains(usage, "`")}, "dst."+name, usage+" (or "+dialect.Variable(name)+")")
 	}
@@ -118,16 +119,17 @@ func Load() (Settings, error) {
 		Schedule: lookup("schedule").Text, Profile: lookup("profile").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
 		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text, Diagnose: lookup("diagnose").Text,
 
-		Verbose: number(&err, "v", level, onOrOff),
-		Check:   number(&err, "check", level, onOrOff) > 0,
-		Mutate:  number(&err, "mutate", level, onOrOff) > 0,
-		Verify:  number(&err, "verify", level, onOrOff) > 0,
-		Points:  number(&err, "points", level, onOrOff) > 0,
-		Workers: number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
-		Shrink:  number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
-		Stop:    number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
-		Budget:  number(&err, "budget", positiveDuration, "a positive CPU time such as 10m"),
-		Time:    number(&err, "time", positiveDuration, "a positive duration such as 10m"),
+		Verbose:   number(&err, "v", level, onOrOff),
+		Check:     number(&err, "check", level, onOrOff) > 0,
+		Mutate:    number(&err, "mutate", level, onOrOff) > 0,
+		Verify:    number(&err, "verify", level, onOrOff) > 0,
+		Points:    number(&err, "points", level, onOrOff) > 0,
+		Calibrate: number(&err, "calibrate", level, onOrOff) > 0,
+		Workers:   number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
+		Shrink:    number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
+		Stop:      number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
+		Budget:    number(&err, "budget", positiveDuration, "a positive CPU time such as 10m"),
+		Time:      number(&err, "time", positiveDuration, "a positive duration such as 10m"),
 	}
 	if v := lookup("known"); v.Text != "" {
 		var invalid error

@@ -1,0 +1,315 @@
+package autocall
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/calls"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+)
+
+var (
+	contextType = reflect.TypeFor[context.Context]()
+	errorType   = reflect.TypeFor[error]()
+	bytesType   = reflect.TypeFor[[]byte]()
+	stringType  = reflect.TypeFor[string]()
+)
+
+// A surface is the set of methods that a client leads to. It follows from the types alone, and does not
+// change once it is attached to a profile.
+type surface struct {
+	*examples
+	client  reflect.Type
+	all     []*method
+	methods map[reflect.Type][]*method      // of the client and of objects
+	oneofs  map[reflect.Type][]reflect.Type // the wrappers that a protobuf field of each type can hold
+	types   map[string]reflect.Type         // that an interface can hold, by their names in a value
+	skip    map[string]bool                 // whether each name of API.Skip was found
+	visited map[reflect.Type]bool           // by findOneofs
+}
+
+// A method is one that may be called.
+type method struct {
+	*calls.Method
+	goName    string       // such as "Put", or "Users.Get" for a service in a field of the client
+	signature reflect.Type // without the receiver
+	opens     bool         // it returns an object
+}
+
+// of returns the method of a receiver.
+func (m *method) of(receiver reflect.Value) (reflect.Value, error) {
+	field, name, isInField := strings.Cut(m.goName, ".")
+	if !isInField {
+		return receiver.MethodByName(m.goName), nil
+	}
+	service := reflect.Indirect(receiver).FieldByName(field)
+	if service.IsNil() {
+		return service, fmt.Errorf("the client's field %s is nil", field)
+	}
+	return service.MethodByName(name), nil
+}
+
+func (m *method) takesContext() bool {
+	return slices.Contains(slices.Collect(m.signature.Ins()), contextType)
+}
+
+// streamPlumbing lists the methods that each gRPC stream has for the use of generated code.
+var streamPlumbing = []string{"Context", "Header", "RecvMsg", "SendMsg", "Trailer"}
+
+func newSurface(client reflect.Type, skip []string, e *examples) (*surface, error) {
+	s := &surface{
+		examples: e, client: client, types: maps.Clone(e.types),
+		methods: map[reflect.Type][]*method{},
+		oneofs:  map[reflect.Type][]reflect.Type{},
+		skip:    map[string]bool{},
+		visited: map[reflect.Type]bool{},
+	}
+	for _, name := range skip {
+		s.skip[name] = false
+	}
+	s.methods[client] = nil
+	s.addMethods(client, methodsOf(client), "")
+	s.addMethods(client, servicesOf(client), "")
+	for _, name := range skip {
+		if !s.skip[name] {
+			return nil, fmt.Errorf("API.Skip: expected the name of a method, such as %s, found %q", text.List(s.names()[:min(len(s.all), 2)]), name)
+		}
+	}
+	if len(s.all) == 0 {
+		return nil, fmt.Errorf("expected a client with exported methods, found none in %v, apart from Close and those of API.Skip", client)
+	}
+	slices.SortFunc(s.all, func(a, b *method) int { return strings.Compare(a.Name, b.Name) })
+	return s, nil
+}
+
+// addMethods adds the methods of a type, and of the objects that those return.
+func (s *surface) addMethods(t reflect.Type, methods iter.Seq2[string, reflect.Type], prefix string) {
+	closer := "Close"
+	if t != s.client {
+		closer, _ = closerOf(t)
+	}
+	_, isStream := t.MethodByName("RecvMsg")
+	for goName, signature := range methods {
+		name := prefix + goName
+		if _, isSkipped := s.skip[name]; isSkipped {
+			s.skip[name] = true
+			continue
+		}
+		if goName == closer || isStream && slices.Contains(streamPlumbing, goName) {
+			continue
+		}
+		m := &method{Method: &calls.Method{Name: name}, goName: goName, signature: signature}
+		s.all = append(s.all, m)
+		s.methods[t] = append(s.methods[t], m)
+		for in := range signature.Ins() {
+			s.findOneofs(in)
+		}
+		for out := range signature.Outs() {
+			if out == s.client || !isObject(out) {
+				continue
+			}
+			m.opens = true
+			if _, isKnown := s.methods[out]; !isKnown {
+				s.methods[out] = nil
+				s.addMethods(out, methodsOf(out), s.prefixOf(out))
+			}
+		}
+	}
+}
+
+// prefixOf returns the start of the names of a type's methods. Two packages may have the same name.
+func (s *surface) prefixOf(t reflect.Type) string {
+	prefix := strings.TrimPrefix(typeName(t), "*") + "."
+	for slices.ContainsFunc(s.all, func(m *method) bool { return strings.HasPrefix(m.Name, prefix) }) {
+		prefix = "_" + prefix
+	}
+	return prefix
+}
+
+// methodsOf yields the exported methods of a type, with their signatures.
+func methodsOf(t reflect.Type) iter.Seq2[string, reflect.Type] {
+	return func(yield func(string, reflect.Type) bool) {
+		for m := range t.Methods() {
+			signature := m.Type
+			if t.Kind() != reflect.Interface {
+				signature = reflect.Zero(t).Method(m.Index).Type()
+			}
+			if m.IsExported() && !yield(m.Name, signature) {
+				return
+			}
+		}
+	}
+}
+
+// servicesOf yields the methods of the fields of a client that groups its calls, as in client.Users.Get.
+func servicesOf(client reflect.Type) iter.Seq2[string, reflect.Type] {
+	if client.Kind() == reflect.Pointer {
+		client = client.Elem()
+	}
+	return func(yield func(string, reflect.Type) bool) {
+		if client.Kind() != reflect.Struct {
+			return
+		}
+		for _, f := range fieldsOf(client) {
+			if f.Anonymous || !isObject(f.Type) || isStandard(f.Type) {
+				continue
+			}
+			for name, signature := range methodsOf(f.Type) {
+				isRequest := slices.Contains(slices.Collect(signature.Outs()), errorType)
+				if isRequest && name != "Close" && !yield(f.Name+"."+name, signature) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// isObject tells a handle, such as a stream or a transaction, from data that has methods.
+func isObject(t reflect.Type) bool {
+	_, isMessage := t.MethodByName("ProtoMessage")
+	isHandle := t.Kind() == reflect.Pointer || t.Kind() == reflect.Interface
+	if !isHandle || isMessage || t.Implements(errorType) {
+		return false
+	}
+	if _, closes := closerOf(t); closes {
+		return true
+	}
+	for _, signature := range methodsOf(t) {
+		takesContext := slices.Contains(slices.Collect(signature.Ins()), contextType)
+		if !isStandard(t) && (takesContext || isShared(t)) {
+			return true
+		}
+	}
+	return false
+}
+
+// isStandard reports whether a type, or the one that it points to, is from the standard library.
+func isStandard(t reflect.Type) bool {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	isInProgram := event.Frame{Function: t.PkgPath() + ".T"}.InProgram()
+	return !isInProgram && !strings.Contains(t.PkgPath(), ".")
+}
+
+// isOpaque reports whether a type hides all of its content, so that no literal can give a value of it.
+func isOpaque(t reflect.Type) bool {
+	if t.Kind() != reflect.Struct {
+		return t.Kind() == reflect.Interface
+	}
+	_, isMessage := reflect.PointerTo(t).MethodByName("ProtoMessage")
+	return !isMessage && t.NumField() > 0 && len(fieldsOf(t)) == 0
+}
+
+// fieldsOf returns the fields of a struct that a caller may set.
+func fieldsOf(t reflect.Type) []reflect.StructField {
+	var fields []reflect.StructField
+	for f := range t.Fields() {
+		if f.IsExported() && !strings.HasPrefix(f.Name, "XXX_") { // older protobuf code has such fields
+			fields = append(fields, f)
+		}
+	}
+	return fields
+}
+
+// findOneofs notes the wrappers of the protobuf messages that are parts of a type.
+func (s *surface) findOneofs(t reflect.Type) {
+	if s.visited[t] {
+		return
+	}
+	s.visited[t] = true
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		s.findOneofs(t.Elem())
+	case reflect.Struct:
+		for _, f := range fieldsOf(t) {
+			s.findOneofs(f.Type)
+			if f.Tag.Get("protobuf_oneof") != "" {
+				s.addWrappers(f.Type, wrappersOf(t))
+			}
+		}
+	}
+}
+
+func (s *surface) addWrappers(oneof reflect.Type, wrappers []any) {
+	for _, wrapper := range wrappers {
+		if t := reflect.TypeOf(wrapper); t.Implements(oneof) {
+			s.oneofs[oneof] = append(s.oneofs[oneof], t)
+			s.types[literalName(t)] = t
+			s.findOneofs(t)
+		}
+	}
+}
+
+// wrappersOf returns a value of each type that the oneof fields of a message can hold. It uses reflection,
+// so that a test does not depend on a protobuf module through dst.
+func wrappersOf(message reflect.Type) []any {
+	v := reflect.New(message)
+	if older, ok := reflect.TypeAssert[interface{ XXX_OneofWrappers() []any }](v); ok {
+		return older.XXX_OneofWrappers()
+	}
+	for _, name := range []string{"ProtoReflect", "ProtoMessageInfo"} {
+		getter := v.MethodByName(name)
+		if !getter.IsValid() {
+			return nil
+		}
+		v = reflect.ValueOf(getter.Call(nil)[0].Interface())
+	}
+	field := v.Elem().FieldByName("OneofWrappers")
+	if !field.IsValid() {
+		return nil
+	}
+	wrappers, _ := reflect.TypeAssert[[]any](field)
+	return wrappers
+}
+
+func (s *surface) names() []string {
+	var names []string
+	for _, m := range s.all {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// attach gives the methods what a profile knows about them, and returns its arguments that do not fit.
+func (s *surface) attach(p *calls.Profile) []calls.Stale {
+	var stale []calls.Stale
+	for _, m := range s.all {
+		m.Method = cmp.Or(p.Method(m.Name), m.Method)
+		for _, example := range m.Works {
+			if _, err := (builder{surface: s}).arguments(m.signature, example); err != nil {
+				stale = append(stale, calls.Stale{Method: m.Name, Arguments: example.Arguments(), Err: err})
+			}
+		}
+	}
+	return stale
+}
+
+// importPath matches the directories of a package, which the name of a generic type includes.
+var importPath = regexp.MustCompile(`[\w.~-]+/`)
+
+// typeName returns a type as source code has it.
+func typeName(t reflect.Type) string {
+	name := t.String()
+	if strings.Contains(name, "/") {
+		name = importPath.ReplaceAllString(name, "")
+	}
+	name = strings.ReplaceAll(name, "interface {}", "any")
+	return strings.ReplaceAll(name, "[]uint8", "[]byte")
+}
+
+// literalName returns the text that starts a composite literal or a conversion of a type.
+func literalName(t reflect.Type) string {
+	if t.Kind() == reflect.Pointer {
+		return "&" + typeName(t.Elem())
+	}
+	return typeName(t)
+}

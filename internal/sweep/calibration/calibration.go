@@ -1,0 +1,237 @@
+// Package calibration learns how the methods of a client behave without faults, and stores that in a
+// file. A generated workload depends only on its seed and this file.
+package calibration
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/calls"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/shrink"
+)
+
+// Calibration ends once it has made leastRuns, and the last quietRuns have taught it nothing.
+const (
+	leastRuns = 60
+	quietRuns = 50
+)
+
+// A Calibrator improves a profile by runs of its test.
+type Calibrator struct {
+	Profile *calls.Profile
+
+	// Run runs a seed with the profile, without faults and up to its first failure. The script may be nil.
+	Run      func(seed uint64, script *calls.Script) *trial.Outcome
+	HasTime  func() bool
+	MostRuns uint64
+
+	runs        uint64
+	isDone      bool
+	earlier     map[string]calls.Method // the file's, by their names
+	tallies     map[string]*tally       // likewise
+	dropped     []string                // describes what the file had that no longer applies
+	unexplained []calls.Finding         // that minimization has left with many calls
+	stopped     map[string]string       // why a method has got the mark "stops" or "skip"
+}
+
+// ErrNoWorkload is the result of [Calibrator.Calibrate] for a test that generates no calls.
+var ErrNoWorkload = errors.New("the test has no workload of package autocall")
+
+// Calibrate keeps the marks and arguments of the profile. It forgets the findings, and so finds again
+// those that have not been fixed.
+func (c *Calibrator) Calibrate() error {
+	c.earlier = map[string]calls.Method{}
+	c.tallies = map[string]*tally{}
+	c.stopped = map[string]string{}
+	for _, m := range c.Profile.Methods {
+		c.earlier[m.Name] = *m
+		m.Findings = nil
+	}
+	if err := c.listMethods(); err != nil {
+		return err
+	}
+	lastNews := uint64(0)
+	for !c.isDone && c.HasTime() {
+		c.runs++
+		isNews, err := c.study(c.runs)
+		if err != nil {
+			return err
+		}
+		if isNews {
+			lastNews = c.runs
+		}
+		c.isDone = c.runs >= min(max(leastRuns, lastNews+quietRuns), c.MostRuns)
+	}
+	c.conclude()
+	return nil
+}
+
+// listMethods fits the profile to the client, by a run without calls.
+func (c *Calibrator) listMethods() error {
+	o := c.Run(1, new(calls.Script))
+	switch {
+	case o.Failed():
+		return failsAnyway(o)
+	case len(o.Calls.Methods) == 0:
+		return ErrNoWorkload
+	}
+	for _, stale := range o.Calls.Stale {
+		m := c.Profile.Method(stale.Method)
+		m.Works = slices.DeleteFunc(m.Works, func(call calls.Call) bool { return call.Arguments() == stale.Arguments })
+		c.dropped = append(c.dropped, fmt.Sprintf("%s%s: %v", stale.Method, stale.Arguments, stale.Err))
+	}
+	for _, m := range c.Profile.Methods {
+		if !slices.Contains(o.Calls.Methods, m.Name) {
+			c.dropped = append(c.dropped, "the method "+m.Name)
+		}
+	}
+	var methods []*calls.Method
+	for _, name := range o.Calls.Methods {
+		methods = append(methods, cmp.Or(c.Profile.Method(name), &calls.Method{Name: name}))
+		c.tallies[name] = &tally{errors: map[string]int{}}
+	}
+	c.Profile.Methods = methods
+	return nil
+}
+
+func failsAnyway(o *trial.Outcome) error {
+	f := o.Failures[0]
+	if f.Kind == event.ToolError {
+		return errors.New(f.Message)
+	}
+	return fmt.Errorf("expected a test that passes without faults and generated calls, found this failure in seed %d: %s", o.Seed(), f.Message)
+}
+
+// study learns from one seed, and reports whether that has brought news.
+func (c *Calibrator) study(seed uint64) (isNews bool, err error) {
+	o := c.Run(seed, nil)
+	for name, reason := range o.Calls.Unfit {
+		c.tallies[name].unfit = reason
+	}
+	if !o.Failed() {
+		return c.learn(o.Calls.Made), nil
+	}
+	made := o.Calls.Made[:o.Calls.Sound]
+	if c.hasSeen(o) {
+		return c.learn(made), nil
+	}
+	smallest := c.minimize(seed, o)
+	culprits := smallest.CallsToFailure()
+	if len(calls.Names(culprits)) == 0 {
+		return false, failsAnyway(smallest)
+	}
+	isSuspect := func(m calls.Made) bool { return m.Operation == suspect(culprits).Operation }
+	isNews = c.learn(slices.DeleteFunc(made, isSuspect))
+	if len(culprits) > 2*shrink.FewCalls { // it is probably a race, which a sweep can explain
+		c.unexplained = append(c.unexplained, findingOf(o.Failures[0]))
+		return isNews, nil
+	}
+	return c.blame(smallest) || isNews, nil
+}
+
+// hasSeen reports whether minimizing a run would only repeat what is known about its failure.
+func (c *Calibrator) hasSeen(o *trial.Outcome) bool {
+	finding := findingOf(o.Failures[0])
+	hasPanic := func(name string) bool { return finding.Place != "" && has(c.Profile.Method(name).Findings, finding) }
+	return has(c.unexplained, finding) || slices.ContainsFunc(calls.Names(o.CallsToFailure()), hasPanic)
+}
+
+// minimize returns a run with the failure of another, and the few calls that it needs. So a crash is not
+// blamed on a call that merely came last.
+func (c *Calibrator) minimize(seed uint64, failed *trial.Outcome) *trial.Outcome {
+	const mostReruns = 100
+	reruns := 0
+	smallest := failed
+	target := shrink.New(shrink.Options{Target: failed.Summary()})
+	shrink.FewestCalls(calls.ScriptOf(failed.CallsToFailure()).Calls, func(list []calls.Call) bool {
+		if reruns == mostReruns || !c.HasTime() {
+			return false
+		}
+		reruns++
+		o := c.Run(seed, &calls.Script{Calls: list})
+		if !target.Fails(o.Summary()) {
+			return false
+		}
+		smallest = o
+		return true
+	})
+	return smallest
+}
+
+// suspect returns the call that has caused a failure. That is the last one, unless it only waits for the
+// result of an earlier one, as Recv does on a stream.
+func suspect(made []calls.Made) calls.Made {
+	hasData := func(v calls.Value) bool { return v.Kind != calls.Reference || v.Text != calls.Context }
+	for _, m := range slices.Backward(made) {
+		if !m.Closing && (m.Receiver == calls.Client || slices.ContainsFunc(m.Args, hasData)) {
+			return m
+		}
+	}
+	return made[0]
+}
+
+// blame records the failure of a minimized run, and reports whether it is news.
+func (c *Calibrator) blame(o *trial.Outcome) bool {
+	f, made := o.Failures[0], o.CallsToFailure()
+	hung := slices.IndexFunc(made, func(m calls.Made) bool { return m.Result == calls.Running && !m.CanEnd })
+	if f.Kind == event.TimedOut && hung >= 0 {
+		c.Profile.Method(made[hung].Name).Skip = true
+		c.stopped[made[hung].Name] = "it never returns, and has neither a context nor a Close"
+		return true
+	}
+
+	// A call may well stop a node, but it must not leave one that neither serves nor refuses requests.
+	m := c.Profile.Method(suspect(made).Name)
+	isWedged := o.Calls.Unready.Blocked && !o.Calls.Unready.HasExited
+	if f.Kind == event.TimedOut && o.Calls.Unready.Error != "" && !isWedged {
+		m.Skip = m.Stops // a restart has not helped
+		m.Stops = !m.Skip
+		c.stopped[m.Name] = "the node is not ready afterwards: " + o.Calls.Unready.Error
+		return true
+	}
+
+	finding := findingOf(f)
+	if has(m.Findings, finding) {
+		return false
+	}
+	finding.Calls = calls.Listing(made)
+	m.Findings = append(m.Findings, finding)
+	return true
+}
+
+// findingOf identifies a panic by two frames, since the first may be a helper that many callers share.
+func findingOf(f event.Failure) calls.Finding {
+	const identifying = 2
+	finding := calls.Finding{Message: cause.Summary(f.Message)}
+	if f.Kind != event.Panic {
+		return finding
+	}
+	var frames []string
+	for _, frame := range f.Stack[:min(len(f.Stack), identifying)] {
+		frames = append(frames, frame.Func()+" "+frame.String())
+	}
+	finding.Place = strings.Join(frames, ", from ")
+	return finding
+}
+
+// has reports whether a list has a finding. The message of a panic may quote any argument.
+func has(list []calls.Finding, f calls.Finding) bool {
+	return slices.ContainsFunc(list, func(old calls.Finding) bool {
+		return old.Place == f.Place && (f.Place != "" || cause.Gist(old.Message) == cause.Gist(f.Message))
+	})
+}
+
+// HasPanic reports whether f is a panic that a profile has among its findings. The profile may be nil.
+func HasPanic(p *calls.Profile, f event.Failure) bool {
+	finding := findingOf(f)
+	if p == nil || finding.Place == "" {
+		return false
+	}
+	return slices.ContainsFunc(p.Methods, func(m *calls.Method) bool { return has(m.Findings, finding) })
+}

@@ -1,0 +1,125 @@
+package calibration
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/calls"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+)
+
+// These bounds keep the file small.
+const (
+	similarWorks     = 2 // for a method; further ones must set other fields
+	mostWorks        = 6
+	worksOfRun       = 2
+	mostRefused      = 12
+	longestArguments = 600
+	longestError     = 160
+)
+
+// reliableCalls is how often a method has to succeed, without ever failing, to get the mark "succeeds".
+const reliableCalls = 50
+
+// A tally counts the results of a method.
+type tally struct {
+	succeeded   int
+	blocksAlone bool           // see [calls.Made.IsAlone]
+	errors      map[string]int // by their shape
+	commonest   string         // an error with the most frequent shape
+	unfit       string         // see [calls.Log.Unfit]
+}
+
+// learn adds the results of some calls to the profile. It reports whether a method has worked or blocked
+// for the first time.
+func (c *Calibrator) learn(made []calls.Made) (isNews bool) {
+	producers := map[string]string{} // the method that has returned each variable
+	generalize := func(variable string) string { return cmp.Or(producers[variable], variable) }
+	added := map[string]int{}
+	for i, call := range made {
+		if call.Closing {
+			continue
+		}
+		for _, variable := range call.Results {
+			producers[variable] = call.Method
+		}
+		m, t := c.Profile.Method(call.Name), c.tallies[call.Name]
+		m.Calls++
+		example := calls.Call{Method: call.Method, Args: calls.Rename(call.Args, generalize), Variadic: call.Variadic}
+		switch result, message := resultOf(made[i:]); result {
+		case calls.Succeeded:
+			isNews = isNews || len(m.Works) == 0 && isWorthKeeping(m, example)
+			t.succeeded++
+			if added[m.Name] < worksOfRun && isWorthKeeping(m, example) {
+				added[m.Name]++
+				m.Works = append(m.Works, example)
+			}
+		case calls.Failed:
+			shape := event.Shape(message)
+			if t.errors[shape] == 0 && len(m.Refused) < mostRefused {
+				m.Refused = append(m.Refused, example)
+			}
+			t.errors[shape]++
+			if t.errors[shape] > t.errors[event.Shape(t.commonest)] {
+				t.commonest = message
+			}
+		case calls.Blocked:
+			isNews = isNews || !m.Blocks
+			m.Blocks = true
+			t.blocksAlone = t.blocksAlone || call.IsAlone
+		}
+	}
+	return isNews
+}
+
+// resultOf returns the result of the first of some calls. One that opens a stream succeeds with any
+// arguments, so it counts as failed if all later calls of the stream do.
+func resultOf(made []calls.Made) (result calls.Result, message string) {
+	const horizon = 100 // calls within which an object is closed
+	first := made[0]
+	result, message = first.Result, first.Error
+	for _, later := range made[1:min(len(made), horizon)] {
+		if later.Closing || !slices.Contains(first.Results, later.Receiver) {
+			continue
+		}
+		if later.Result != calls.Failed || len(later.Args) > 0 {
+			return first.Result, first.Error
+		}
+		result, message = later.Result, later.Error
+	}
+	return result, message
+}
+
+func isWorthKeeping(m *calls.Method, example calls.Call) bool {
+	arguments := example.Arguments()
+	isEqual := func(old calls.Call) bool { return old.Arguments() == arguments }
+	isSimilar := func(old calls.Call) bool { return slices.EqualFunc(old.Args, example.Args, hasSameForm) }
+	switch {
+	case len(arguments) > longestArguments, len(m.Works) >= mostWorks, slices.ContainsFunc(m.Works, isEqual):
+		return false
+	case len(m.Works) < similarWorks:
+		return true
+	}
+	return !slices.ContainsFunc(m.Works, isSimilar)
+}
+
+// hasSameForm reports whether two values differ only in their literals.
+func hasSameForm(a, b calls.Value) bool {
+	sameText := a.Text == b.Text || a.Kind == calls.Literal
+	return a.Kind == b.Kind && a.Key == b.Key && sameText && slices.EqualFunc(a.Elements, b.Elements, hasSameForm)
+}
+
+// conclude sets the marks that depend on all runs. A person may have removed "succeeds" from the file,
+// so only a new method can gain it.
+func (c *Calibrator) conclude() {
+	for _, m := range c.Profile.Methods {
+		t := c.tallies[m.Name]
+		earlier, isOld := c.earlier[m.Name]
+		m.Succeeds = len(t.errors) == 0 && !t.blocksAlone && (earlier.Succeeds || !isOld && t.succeeded >= reliableCalls)
+		m.Error = ""
+		if len(m.Works) == 0 {
+			m.Error = text.Shorten(cmp.Or(t.commonest, t.unfit), longestError)
+		}
+	}
+}
