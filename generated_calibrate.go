@@ -22,7 +22,7 @@ func (h *Host) calibrate(load workload.Config, generated, ready Op) {
 	)
 	w := h.w
 	perform := func(op Op, id int) (err error) {
-		w.Within("a generated call returns", patience+load.Timeout, func() {
+		w.Within("a generated call returns", load.Patience+load.Timeout, func() {
 			h.Do(func() {
 				ctx, cancel := context.WithTimeout(context.Background(), load.Timeout) //dst:ignore wallclock virtual: it runs in a world
 				defer cancel()

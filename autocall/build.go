@@ -97,7 +97,7 @@ func (b builder) context(v calls.Value) (reflect.Value, error) {
 
 func (b builder) reference(t reflect.Type, v calls.Value) (reflect.Value, error) {
 	if b.call == nil {
-		return reflect.Zero(t), nil
+		return reflect.Zero(t), b.checkOrigin(v)
 	}
 	p, ok := b.call.lookup(v)
 	switch {
@@ -109,6 +109,15 @@ func (b builder) reference(t reflect.Type, v calls.Value) (reflect.Value, error)
 		return p.shared, nil
 	}
 	return b.build(p.typ, p.literal)
+}
+
+// checkOrigin returns an error unless a reference of the calibration file starts with a method or an example.
+func (b builder) checkOrigin(v calls.Value) error {
+	isOrigin := func(m *method) bool { return m.goName == v.Text || strings.HasPrefix(m.goName, v.Text+".") }
+	if v.Text == calls.Examples || slices.ContainsFunc(b.all, isOrigin) {
+		return nil
+	}
+	return fmt.Errorf("expected the name of a method whose result is used, found %s", v.Text)
 }
 
 // held builds a value for an interface, whose type the expression has to give.

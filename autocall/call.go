@@ -2,6 +2,7 @@ package autocall
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"reflect"
@@ -118,6 +119,9 @@ func (c *call) execute() (calls.Result, error) {
 	}
 	args, err := builder{surface: c.surface, call: c}.arguments(c.method.signature, c.statement)
 	if err != nil { // minimization or a new version has changed the call
+		if !errors.Is(err, errGone) {
+			atomically(func() { c.Log.Misfit = c.method.Name })
+		}
 		return calls.Failed, err
 	}
 	results, hasBlocked := c.invoke(f, args)
@@ -189,9 +193,9 @@ func (c *call) iterate(v reflect.Value) {
 
 // cancelContexts cancels the context of the call, or else that of the stream on which it waits.
 func (c *call) cancelContexts() {
-	for ; c != nil; c = c.receiver.opening {
-		if c.cancel != nil {
-			c.cancel()
+	for owner := c; owner != nil; owner = owner.receiver.opening {
+		if owner.cancel != nil {
+			owner.cancel()
 			return
 		}
 	}
@@ -231,7 +235,7 @@ func (c *call) noteSymptom(result calls.Result, err error) {
 	case result == calls.Blocked:
 		c.symptom = fmt.Errorf("%s gets no response, although it always had one in calibration", c.method.Name)
 	case result == calls.Failed && c.method.Succeeds:
-		c.symptom = fmt.Errorf("%s fails, although it never did in calibration: %w", c.method.Name, err)
+		c.symptom = fmt.Errorf("%s fails, although %s says that it succeeds: %w", c.method.Name, c.Path, err)
 	}
 }
 

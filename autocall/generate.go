@@ -2,7 +2,6 @@ package autocall
 
 import (
 	"fmt"
-	"go/token"
 	"reflect"
 	"slices"
 	"time"
@@ -223,9 +222,7 @@ func (r *run) probes() []calls.Call {
 	for _, i := range random.Perm(len(methods)) {
 		m := methods[i]
 		isPlain := r.subset.weights[m] > 0 && (!m.Blocks || m.Succeeds) && !m.Stops && len(m.Findings) == 0
-		examples := slices.DeleteFunc(slices.Clone(m.Works), func(c calls.Call) bool {
-			return slices.ContainsFunc(c.Uses(), token.IsExported)
-		})
+		examples := m.Standalone()
 		if !isPlain || len(examples) == 0 || len(list) == mostProbes {
 			continue
 		}

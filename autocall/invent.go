@@ -1,7 +1,6 @@
 package autocall
 
 import (
-	"go/token"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -254,14 +253,14 @@ func (in *inventor) vary(s slot, v calls.Value) (calls.Value, bool) {
 		return in.resolve(s, v)
 	case mutates && hasClass && (in.isCareful || in.chance(0.7)):
 		return quoted(pick(in.rand, in.pools.texts[c]...)), true
-	case mutates && !in.isCareful, slices.ContainsFunc(calls.Call{Args: v.Elements}.Uses(), token.IsExported):
+	case mutates && !in.isCareful, slices.ContainsFunc(calls.Call{Args: v.Elements}.Uses(), calls.IsMethod):
 		return in.invent(s.element(s.typ))
 	}
 	return v, true
 }
 
 // isFromFile reports whether a value is a reference of the calibration file, which starts with a method.
-func isFromFile(v calls.Value) bool { return v.Kind == calls.Reference && token.IsExported(v.Text) }
+func isFromFile(v calls.Value) bool { return v.Kind == calls.Reference && calls.IsMethod(v.Text) }
 
 // resolve replaces a reference of the calibration file by one to a result of the same method.
 func (in *inventor) resolve(s slot, v calls.Value) (calls.Value, bool) {

@@ -27,7 +27,7 @@ type object struct {
 }
 
 // closers are the usual names of a method that ends an object's life, in order of preference.
-var closers = []string{"Close", "Stop", "Unsubscribe", "Cancel", "Rollback", "Discard", "Release", "Unlock"}
+var closers = []string{"Close", "Stop", "Unsubscribe", "Cancel", "Rollback", "Abort", "Discard", "Release", "Unlock"}
 
 // closerOf returns the name of a type's method that closes it, and takes at most a context.
 func closerOf(t reflect.Type) (name string, ok bool) {

@@ -88,6 +88,9 @@ func (p *program) prepare() *call {
 	}
 	methods := p.surface.methods[c.receiver.value.Type()]
 	i := slices.IndexFunc(methods, func(m *method) bool { return m.goName == statement.Method })
+	if i < 0 {
+		p.Log.Misfit = statement.Method
+	}
 	if i < 0 || !c.hasVariables(statement.Args) {
 		return nil
 	}

@@ -51,7 +51,10 @@ func (m *method) of(receiver reflect.Value) (reflect.Value, error) {
 		return receiver.MethodByName(m.goName), nil
 	}
 	service := reflect.Indirect(receiver).FieldByName(field)
-	if service.IsNil() {
+	switch {
+	case service.Kind() == reflect.Struct && service.CanAddr():
+		service = service.Addr()
+	case service.Kind() != reflect.Struct && service.IsNil():
 		return service, fmt.Errorf("the client's field %s is nil", field)
 	}
 	return service.MethodByName(name), nil
@@ -151,7 +154,8 @@ func methodsOf(t reflect.Type) iter.Seq2[string, reflect.Type] {
 
 // servicesOf yields the methods of the fields of a client that groups its calls, as in client.Users.Get.
 func servicesOf(client reflect.Type) iter.Seq2[string, reflect.Type] {
-	if client.Kind() == reflect.Pointer {
+	isPointer := client.Kind() == reflect.Pointer
+	if isPointer {
 		client = client.Elem()
 	}
 	return func(yield func(string, reflect.Type) bool) {
@@ -159,10 +163,15 @@ func servicesOf(client reflect.Type) iter.Seq2[string, reflect.Type] {
 			return
 		}
 		for _, f := range fieldsOf(client) {
-			if f.Anonymous || !isObject(f.Type) || isStandard(f.Type) {
+			service := f.Type
+			if service.Kind() == reflect.Struct && isPointer {
+				service = reflect.PointerTo(service)
+			}
+			isService := isObject(service) || f.Type.Kind() == reflect.Struct && isObject(reflect.PointerTo(f.Type))
+			if f.Anonymous || !isService || isStandard(service) {
 				continue
 			}
-			for name, signature := range methodsOf(f.Type) {
+			for name, signature := range methodsOf(service) {
 				isRequest := slices.Contains(slices.Collect(signature.Outs()), errorType)
 				if isRequest && name != "Close" && !yield(f.Name+"."+name, signature) {
 					return

@@ -1,6 +1,10 @@
 package calls
 
-import "slices"
+import (
+	"slices"
+	"unicode"
+	"unicode/utf8"
+)
 
 // A Profile is what calibration has learned about the methods of a client.
 type Profile struct {
@@ -37,6 +41,18 @@ type Method struct {
 	Error    string // the most frequent, if the method has never succeeded
 	Findings []Finding
 	Comments []string // of a person who has edited the file
+}
+
+// Standalone returns the entries of Works that need no result of another call.
+func (m *Method) Standalone() []Call {
+	needsResult := func(c Call) bool { return slices.ContainsFunc(c.Uses(), IsMethod) }
+	return slices.DeleteFunc(slices.Clone(m.Works), needsResult)
+}
+
+// IsMethod reports whether the start of a reference is a method, as in [Method.Works], and not a variable.
+func IsMethod(name string) bool {
+	first, _ := utf8.DecodeRuneInString(name)
+	return unicode.IsUpper(first)
 }
 
 // A Finding is a failure that needs no faults and no concurrency.

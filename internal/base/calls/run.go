@@ -41,7 +41,8 @@ type Host struct {
 
 // A Log is what the generated workload of a run has done.
 type Log struct {
-	Made []Made
+	Made   []Made
+	Misfit string // a listed call that the client no longer has, or ""
 
 	// These fields are for calibration.
 	Methods []string          // of the client and its objects

@@ -126,7 +126,7 @@ func (c *Calibrator) study(seed uint64) (isNews bool, err error) {
 	if len(calls.Names(culprits)) == 0 {
 		return false, failsAnyway(smallest)
 	}
-	isSuspect := func(m calls.Made) bool { return m.Operation == suspect(culprits).Operation }
+	isSuspect := func(m calls.Made) bool { return m.Operation == suspect(smallest).Operation }
 	isNews = c.learn(slices.DeleteFunc(made, isSuspect))
 	if len(culprits) > 2*shrink.FewCalls { // it is probably a race, which a sweep can explain
 		c.unexplained = append(c.unexplained, findingOf(o.Failures[0]))
@@ -165,11 +165,16 @@ func (c *Calibrator) minimize(seed uint64, failed *trial.Outcome) *trial.Outcome
 }
 
 // suspect returns the call that has caused a failure. That is the last one, unless it only waits for the
-// result of an earlier one, as Recv does on a stream.
-func suspect(made []calls.Made) calls.Made {
+// result of an earlier one, as Recv does on a stream, or for a lock that an earlier one has kept.
+func suspect(o *trial.Outcome) calls.Made {
+	f, made := o.Failures[0], o.CallsToFailure()
+	isVictim := func(m calls.Made) bool {
+		return (f.Locking || f.Kind == event.Hang) && (m.Result == calls.Running || m.Result == calls.Blocked)
+	}
 	hasData := func(v calls.Value) bool { return v.Kind != calls.Reference || v.Text != calls.Context }
 	for _, m := range slices.Backward(made) {
-		if !m.Closing && (m.Receiver == calls.Client || slices.ContainsFunc(m.Args, hasData)) {
+		mayCause := m.Receiver == calls.Client || slices.ContainsFunc(m.Args, hasData)
+		if mayCause && !m.Closing && !isVictim(m) {
 			return m
 		}
 	}
@@ -180,14 +185,14 @@ func suspect(made []calls.Made) calls.Made {
 func (c *Calibrator) blame(o *trial.Outcome) bool {
 	f, made := o.Failures[0], o.CallsToFailure()
 	hung := slices.IndexFunc(made, func(m calls.Made) bool { return m.Result == calls.Running && !m.CanEnd })
-	if f.Kind == event.TimedOut && hung >= 0 {
+	if f.Kind == event.TimedOut && hung >= 0 && !f.Locking {
 		c.Profile.Method(made[hung].Name).Skip = true
 		c.stopped[made[hung].Name] = "it never returns, and has neither a context nor a Close"
 		return true
 	}
 
 	// A call may well stop a node, but it must not leave one that neither serves nor refuses requests.
-	m := c.Profile.Method(suspect(made).Name)
+	m := c.Profile.Method(suspect(o).Name)
 	isWedged := o.Calls.Unready.Blocked && !o.Calls.Unready.HasExited
 	if f.Kind == event.TimedOut && o.Calls.Unready.Error != "" && !isWedged {
 		m.Skip = m.Stops // a restart has not helped
@@ -209,6 +214,9 @@ func (c *Calibrator) blame(o *trial.Outcome) bool {
 func findingOf(f event.Failure) calls.Finding {
 	const identifying = 2
 	finding := calls.Finding{Message: cause.Summary(f.Message)}
+	if f.Kind == event.TimedOut && len(f.Stack) > 0 {
+		finding.Message += fmt.Sprintf("; it is blocked in %s (%v)", f.Stack[0].Func(), f.Stack[0])
+	}
 	if f.Kind != event.Panic {
 		return finding
 	}

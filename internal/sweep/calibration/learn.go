@@ -28,21 +28,25 @@ type tally struct {
 	blocksAlone bool           // see [calls.Made.IsAlone]
 	errors      map[string]int // by their shape
 	commonest   string         // an error with the most frequent shape
+	opens       bool           // it has returned an object that was closed
 	unfit       string         // see [calls.Log.Unfit]
 }
 
 // learn adds the results of some calls to the profile. It reports whether a method has worked or blocked
 // for the first time.
 func (c *Calibrator) learn(made []calls.Made) (isNews bool) {
-	producers := map[string]string{} // the method that has returned each variable
-	generalize := func(variable string) string { return cmp.Or(producers[variable], variable) }
+	producers := map[string]calls.Made{} // the call that has returned each variable
+	generalize := func(variable string) string { return cmp.Or(producers[variable].Method, variable) }
 	added := map[string]int{}
 	for i, call := range made {
 		if call.Closing {
+			if t := c.tallies[producers[call.Receiver].Name]; t != nil {
+				t.opens = true
+			}
 			continue
 		}
 		for _, variable := range call.Results {
-			producers[variable] = call.Method
+			producers[variable] = call
 		}
 		m, t := c.Profile.Method(call.Name), c.tallies[call.Name]
 		m.Calls++
@@ -68,6 +72,9 @@ func (c *Calibrator) learn(made []calls.Made) (isNews bool) {
 			isNews = isNews || !m.Blocks
 			m.Blocks = true
 			t.blocksAlone = t.blocksAlone || call.IsAlone
+			if message == "" && len(m.Works) == 0 && isWorthKeeping(m, example) { // it may just be slow
+				m.Works = append(m.Works, example)
+			}
 		}
 	}
 	return isNews
@@ -117,9 +124,31 @@ func (c *Calibrator) conclude() {
 		t := c.tallies[m.Name]
 		earlier, isOld := c.earlier[m.Name]
 		m.Succeeds = len(t.errors) == 0 && !t.blocksAlone && (earlier.Succeeds || !isOld && t.succeeded >= reliableCalls)
+		m.Succeeds = m.Succeeds && c.outlastsQuotas(m)
 		m.Error = ""
 		if len(m.Works) == 0 {
 			m.Error = text.Shorten(cmp.Or(t.commonest, t.unfit), longestError)
 		}
 	}
+}
+
+// outlastsQuotas reports whether a method of the client still succeeds after more calls than a seed makes.
+// Otherwise a quota or a rate limit would look like a failure to recover.
+func (c *Calibrator) outlastsQuotas(m *calls.Method) bool {
+	const callsOfOperation = 16
+	examples := m.Standalone()
+	if len(examples) == 0 {
+		return false
+	}
+	script := new(calls.Script)
+	for i := range callsOfOperation {
+		call := examples[i%len(examples)]
+		call.Operation = calls.Every
+		call.Receiver = calls.Client
+		call.Method = m.Name
+		script.Calls = append(script.Calls, call)
+	}
+	o := c.Run(1, script)
+	hasFailed := func(made calls.Made) bool { return made.Result == calls.Failed }
+	return !o.Failed() && len(o.Calls.Made) > 0 && !slices.ContainsFunc(o.Calls.Made, hasFailed)
 }

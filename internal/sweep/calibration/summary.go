@@ -13,8 +13,12 @@ import (
 func (c *Calibrator) Summary() string {
 	var working, blocking, failing, stopping []string
 	for _, m := range c.Profile.Methods {
-		reason := cmp.Or(c.stopped[m.Name], "as the file said")
+		reason := c.stopped[m.Name]
+		if t := c.tallies[m.Name]; t.opens && t.blocksAlone && len(m.Works) > 0 {
+			stopping = append(stopping, m.Name+" may block even when all that it has returned is closed, as if a lock were kept")
+		}
 		switch {
+		case reason == "" && (m.Skip || m.Stops): // the file has said so
 		case m.Skip:
 			stopping = append(stopping, m.Name+" is never called: "+reason)
 		case m.Stops:

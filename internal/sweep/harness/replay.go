@@ -188,6 +188,8 @@ func doubtOf(f *saved.Failure, o *trial.Outcome) string {
 		return "its faults are random draws, which another version of the program or of dst places differently"
 	case len(missing) > 0:
 		return fmt.Sprintf("its run no longer reaches %q", missing[0].About)
+	case o.Calls.Misfit != "":
+		return "its call of " + o.Calls.Misfit + " no longer fits the client"
 	case len(trial.InputsOf(f.Plan)) > 0 && !o.HasPlannedInput:
 		return "the test no longer draws the inputs that it replaces"
 	case f.Scenario != nil:

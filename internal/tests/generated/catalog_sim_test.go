@@ -4,9 +4,11 @@ package generated_test
 
 import (
 	"context"
+	"errors"
 	"iter"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -17,11 +19,22 @@ import (
 // or errors, and values in interfaces. It has no server.
 type Catalog struct {
 	Items *ItemService
+	Log   LogService
 	bug   bug
 	mu    sync.Mutex
 }
 
 type ItemService struct{ bug bug }
+
+// A LogService has a quota that only some seeds reach.
+type LogService struct{ entries atomic.Int32 }
+
+func (s *LogService) Append(context.Context) error {
+	if s.entries.Add(1) > 1000 {
+		return errors.New("quota exceeded")
+	}
+	return nil
+}
 
 type Item struct{ Value any }
 

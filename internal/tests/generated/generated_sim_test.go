@@ -166,6 +166,27 @@ func TestSavedFailureOutlastsNewMethod(t *testing.T) {
 	p.run("-dst.seeds=kept").Passes(t)
 }
 
+// The file is a fixture of version 14.
+func TestSavedFailureListsItsCalls(t *testing.T) {
+	t.Parallel()
+	data, err := os.ReadFile("testdata/nil-filter.saved")
+	if err != nil {
+		t.Fatal(err)
+	}
+	replay := func(b bug, text string) child.Result {
+		p := newProject(t, "store", b)
+		dir := filepath.Join(p.dir, "testdata", "dst", "TestChild")
+		if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, "3"), []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		return p.run("-dst.seeds=kept")
+	}
+	replay(nilFilter, string(data)).Has(t, "nil pointer").HasNot(t, "out of date")
+	replay(none, string(data)).Passes(t).HasNot(t, "out of date")
+	renamed := strings.Replace(string(data), "client.List(", "client.Scan(", 1)
+	replay(nilFilter, renamed).Has(t, "out of date: its call of Scan no longer fits the client", "found its failure again")
+}
+
 func TestCalibrationSetsPlainCrashesApart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("calibration takes seconds")
@@ -206,6 +227,7 @@ func TestCalibrationTellsMistakesFromDesign(t *testing.T) {
 		{"catalog", nextOutlastsStop, "v1.Next() // has not returned", "finding"},
 		{"catalog", lockedOnEmptyName, "stays blocked on a mutex", `after client.Rename(ctx, "")`},
 		{"catalog", none, "wrote", "method Rename\n\tsucceeds"},
+		{"catalog", none, "wrote", "method Log.Append\n\tworks"},
 		{"members", none, "Wait is never called", "method Wait\n\tskip"},
 	}
 	for _, test := range tests {
@@ -234,6 +256,7 @@ func TestBadCalibrationFiles(t *testing.T) {
 		{"method Get\n", "method Get\n\tblock\n", `found "block"`},
 		{"method Get\n", "method Get\n\tworks Get(ctx, 7)\n", "out of date: in Get(ctx, 7): expected a value of type string, found 7"},
 		{"method List\n", "method List\n\tworks List(ctx, &ListRequest{Size: 1})\n", `expected a field of generated_test.ListRequest, found "Size"`},
+		{"method Get\n", "method Get\n\tworks Get(ctx, Lists[0])\n", "expected the name of a method whose result is used, found Lists"},
 		{"method Get\n", "method Scan\nmethod Get\n", "the client has no method Scan"},
 	}
 	for _, test := range tests {

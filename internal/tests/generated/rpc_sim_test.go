@@ -72,7 +72,7 @@ func serve(handlers map[string]handler, stop <-chan struct{}) error {
 }
 
 func serveConnection(conn net.Conn, handlers map[string]handler) {
-	defer conn.Close()
+	defer func() { _ = conn.Close() }()
 	var req request
 	_ = conn.SetReadDeadline(time.Now().Add(10 * time.Second))
 	if json.NewDecoder(conn).Decode(&req) != nil {
