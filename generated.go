@@ -85,6 +85,9 @@ func (h *Host) prepareGenerated(load Workload, ops []Op) Workload {
 		return load
 	}
 	load.Checks |= Returns
+	if !h.w.generated.HasCluster {
+		load.Checks |= Recovers
+	}
 	load.FixedMix = true
 	config, err := load.config()
 	if err == nil && h.w.request.Calls.Calibrating {

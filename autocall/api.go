@@ -44,8 +44,8 @@ const (
 	readyWeight = 5
 )
 
-// Ops returns the operations for [dst.Host.Clients] that call a client. It must be called from the test's
-// body, once. It panics if Ready is nil.
+// Ops returns the operations for [dst.Host.Clients] that call a client. They turn on the checks
+// [dst.Returns] and [dst.Recovers]. Ops must be called from the test's body, once. It panics if Ready is nil.
 func (a API[C]) Ops(w *dst.World, client C) []dst.Op {
 	r := a.start(w)
 	node := a.node("", client)
@@ -65,6 +65,7 @@ func (a API[C]) Ops(w *dst.World, client C) []dst.Op {
 func (a API[C]) Workload() cluster.Workload[C] {
 	return cluster.Workload[C]{Start: func(w *dst.World, c *cluster.Cluster[C]) cluster.Plan {
 		p := &clusterPlan[C]{api: a, run: a.start(w), cluster: c}
+		p.run.HasCluster = true
 		p.run.mayStop = func() bool { return !c.Healed() }
 		ops := []dst.Op{
 			{Name: calls.CallsOp, Weight: callsWeight, Do: p.operate},

@@ -15,11 +15,13 @@ type Setup struct {
 	Calibrating bool     // the run makes one call at a time, and ends before the workload
 }
 
-// A Run connects package autocall to a world. It is used in kernel context.
+// A Run connects package autocall to a world. It is used in kernel context, except for Refuse.
 type Run struct {
 	Setup
 	Script *Script // or nil
 	Log    *Log
+
+	HasCluster bool // which waits for its nodes to recover; otherwise the check Recovers has to
 
 	InContext map[int]bool // the operations, by their IDs, that are in a call with a context
 

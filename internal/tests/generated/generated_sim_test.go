@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/autocall"
@@ -281,6 +282,16 @@ func init() {
 			api.Client = func(context.Context, string) (any, func(), error) { return nil, nil, errors.New("bad password") }
 			w.Host("client").Clients(load, api.Ops(w, "")...).Wait()
 		},
+		"broken-invariant": func(w *dst.World, api autocall.API[string]) {
+			api.Invariant = func(context.Context, string) error {
+				if w.Elapsed() > time.Second {
+					return errors.New("too late")
+				}
+				return nil
+			}
+			w.Host("counter", func() error { return runCounter(none) })
+			w.Host("client").Clients(dst.Workload{Until: 2 * time.Second}, api.Ops(w, "counter"+rpcPort)...).Wait()
+		},
 		"misspelled-skip": func(w *dst.World, api autocall.API[string]) {
 			api.Skip = []string{"add"}
 			w.Host("counter", func() error { return runCounter(none) })
@@ -303,6 +314,12 @@ func TestMistakes(t *testing.T) {
 		p.service = name
 		p.run("-dst.calibrate").Has(t, want)
 	}
+}
+
+func TestInvariantNeedsNoChecks(t *testing.T) {
+	p := newProject(t, "counter", none)
+	p.service = "broken-invariant"
+	p.run("-dst.seed=1").Has(t, "still fails", "API.Invariant: too late")
 }
 
 func TestRefusedOutsideOfSimulation(t *testing.T) {
