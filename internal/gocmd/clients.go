@@ -2,7 +2,6 @@ package gocmd
 
 import (
 	"cmp"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -35,10 +34,12 @@ func recordClients(t *seam.Toolchain, line Line, inherited Flags) Line {
 	listed, _ := Decode[*clients.Package](Output(cmd)) // go test repeats its errors
 	byTest := clients.Find(listed, func(path string) bool { return !InSimulator(path) })
 	var packages []string
-	for _, client := range slices.Concat(slices.Collect(maps.Values(byTest))...) {
-		for _, functions := range client.Methods {
-			for _, f := range functions {
-				packages = append(packages, f.Package)
+	for _, list := range byTest {
+		for _, client := range list {
+			for _, functions := range client.Methods {
+				for _, f := range functions {
+					packages = append(packages, f.Package)
+				}
 			}
 		}
 	}
