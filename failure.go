@@ -103,7 +103,7 @@ func (s *status) keepAt(index int, f event.Failure) {
 	f.Grade = gradeOf(f)
 	f.InOperation = inOperation()
 	f.Reporter = sched.CurrentGoroutine()
-	if !s.failed && !s.ended.Load() && w.isCalibratedPanic(f) { // later failures may only follow from it
+	if !s.ended.Load() && w.isCalibratedPanic(f) { // later failures may only follow from it
 		w.out.SetAside = append(w.out.SetAside, f)
 		s.stop()
 		return

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/text"
@@ -140,16 +141,25 @@ func (s *surface) prefixOf(t reflect.Type) string {
 // methodsOf yields the exported methods of a type, with their signatures.
 func methodsOf(t reflect.Type) iter.Seq2[string, reflect.Type] {
 	return func(yield func(string, reflect.Type) bool) {
+		_, embedsMutex := t.MethodByName("TryLock")
 		for m := range t.Methods() {
 			signature := m.Type
 			if t.Kind() != reflect.Interface {
 				signature = reflect.Zero(t).Method(m.Index).Type()
 			}
-			if m.IsExported() && !yield(m.Name, signature) {
+			isHidden := !m.IsExported() || embedsMutex && isOfMutex(m.Name, signature)
+			if !isHidden && !yield(m.Name, signature) {
 				return
 			}
 		}
 	}
+}
+
+// isOfMutex reports whether a method has the name and signature of one of sync.RWMutex. A type that embeds
+// a mutex exports those by accident.
+func isOfMutex(name string, signature reflect.Type) bool {
+	own := reflect.ValueOf(new(sync.RWMutex)).MethodByName(name)
+	return own.IsValid() && own.Type() == signature
 }
 
 // servicesOf yields the methods of the fields of a client that groups its calls, as in client.Users.Get.

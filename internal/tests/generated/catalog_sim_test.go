@@ -93,7 +93,11 @@ func (w *Watcher) Stop() { close(w.stopped) }
 // Upload returns a stream whose call takes no context, as in gRPC.
 func (c *Catalog) Upload(ctx context.Context) *Upload { return &Upload{ctx: ctx} }
 
-type Upload struct{ ctx context.Context } //nolint:containedctx // so does a stream of gRPC
+// An Upload exports the methods of its mutex, which no caller should use.
+type Upload struct {
+	sync.Mutex
+	ctx context.Context //nolint:containedctx // a stream of gRPC has one too
+}
 
 func (u *Upload) Finish() error {
 	<-u.ctx.Done()
