@@ -134,7 +134,7 @@ func (p *player) setDeadline() {
 func (f *fixture) explain() (string, error) {
 	s, run := &f.State, *f.State.Run
 	run.Events = slices.Clone(run.Events)
-	q := &inquiry{explained: slices.Clone(s.Explained)}
+	q := &inquiry{explained: slices.Clone(s.Explained), shown: new(trial.Outcome)}
 	for _, v := range s.Evidence {
 		v.Details, v.Events = slices.Clone(v.Details), slices.Clone(v.Events)
 		q.evidence = append(q.evidence, v)

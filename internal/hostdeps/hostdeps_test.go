@@ -18,7 +18,7 @@ var elsewhere = []string{
 	"maps", "/simrand", "/internal/check/antithesis", "/internal/sweep/bench", "/internal/base/platform", "/internal/probing",
 	// They run in the test itself or in kernel context.
 	"/internal/check/livelock", "/internal/check/probes",
-	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/check/inventory", "/internal/sweep/saved", "/internal/sweep/setting",
+	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/check/inventory", "/internal/sweep/calibration", "/internal/sweep/saved", "/internal/sweep/setting",
 	"/internal/sweep/harness", "/internal/kernel/image", "/internal/kernel/installed", "/internal/check/life", "/internal/kernel/native", "/internal/base/pki", "/internal/event/record", "/internal/rerun", "/internal/sweep/testbin", "/internal/event/trial",
 }
 

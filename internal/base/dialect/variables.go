@@ -13,7 +13,7 @@ const prefix = "DST_"
 func Variable(setting string) string { return prefix + strings.ToUpper(setting) }
 
 // TestSettings names the -dst flags of a test binary.
-var TestSettings = append(strings.Fields("known avoid budget race notices workers schedule profile shrink stop trace pcap events compare json v check mutate points verify diagnose"), Shared...)
+var TestSettings = append(strings.Fields("known avoid budget race notices workers schedule profile shrink stop trace pcap events compare json v check mutate points verify diagnose calibrate"), Shared...)
 
 var (
 	// general names the variables that both commands honour, and that have no flag.
