@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hashtable"
 	"github.com/dstkit/dst/internal/base/hook"
 )
 
@@ -61,9 +62,9 @@ type stalls struct {
 	arrived func(m *Machine, locked bool) (held bool) // see watchLines
 	active  []*stall
 	budget  stallBudget
-	late    *lateWakeups      // nil until the first request to a server
-	replies *replyStalls      // or nil
-	visits  siteTable[uint64] // of a site by a goroutine, while decisions are recorded
+	late    *lateWakeups            // nil until the first request to a server
+	replies *replyStalls            // or nil
+	visits  hashtable.Table[uint64] // of a site by a goroutine, while decisions are recorded
 }
 
 // A stall is in progress. Its event ends it.
@@ -179,7 +180,7 @@ func (w *World) decideStall(point stallPoint) bool {
 	enabled := late.party != nil || s.mix.enables(at)
 	forReply := s.replies != nil && at.moment == Running
 	if ds != nil && (enabled || forReply) {
-		visits := s.visits.at(key)
+		visits := s.visits.At(key)
 		*visits++
 		nth = *visits
 	}

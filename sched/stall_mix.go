@@ -3,6 +3,8 @@ package sched
 import (
 	"math"
 	"time"
+
+	"github.com/dstkit/dst/internal/base/hashtable"
 )
 
 // A stallBudget keeps stalls within what a busy machine does. Without it, many short stalls would
@@ -61,7 +63,7 @@ type stallMix struct {
 	long   float64 // the share of the others that use all credit
 	whole  bool    // a stall affects all goroutines of a process
 	jitter bool    // stalls are short, and frequent at all sites
-	sites  siteTable[siteVisits]
+	sites  hashtable.Table[siteVisits]
 
 	frequent bool // most stalls end at once, so more of them may begin
 }
@@ -115,7 +117,7 @@ type stallLength struct {
 func (m *stallMix) draw(machine *Machine, at *stallPoint, budget *stallBudget) stallLength {
 	// The chance falls with each visit, and recovers with time, so stalls go on throughout a run.
 	site, now := at.site+uint64(machine.id), budget.at
-	v := m.sites.at(site)
+	v := m.sites.At(site)
 	if now-v.since > int64(time.Second) {
 		v.recent, v.since = v.recent/2, now
 	}

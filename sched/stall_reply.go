@@ -1,6 +1,10 @@
 package sched
 
-import "time"
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hashtable"
+)
 
 // A goroutine that sends a request often prepares for the reply only afterwards. That goes wrong if
 // it is late by a round trip, at one site among hundreds. An ordinary mix rarely enables that site.
@@ -13,8 +17,8 @@ import "time"
 
 // replyStalls holds the state of those stalls.
 type replyStalls struct {
-	sites  siteTable[replySite] // by site and machine
-	booked int64                // as in stallBudget, which counts only the ordinary stalls
+	sites  hashtable.Table[replySite] // by site and machine
+	booked int64                      // as in stallBudget, which counts only the ordinary stalls
 }
 
 // A replySite counts what has happened at a site on one machine.
@@ -85,7 +89,7 @@ func (w *World) drawForReply(p *Process, at *stallPoint) stallLength {
 		}
 	}
 	key := at.site + uint64(p.m.id)
-	site := s.replies.sites.at(key)
+	site := s.replies.sites.At(key)
 	site.visits++
 	r := Stream{state: mix(mix(s.mix.key-key) ^ site.visits)}
 	if ds := w.decisions; ds != nil {
