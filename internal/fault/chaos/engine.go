@@ -50,7 +50,7 @@ type Engine struct {
 	damaged    []Host          // whose disks have rotted, also under earlier engines
 	emptied    []Host          // that have lost their disks, and are not yet known to be ready; likewise
 
-	sites      []site // by index
+	sites      pages[site] // by index
 	activities map[Host]*activity
 	aiming     aiming
 	steps      []step  // of config.Scenario

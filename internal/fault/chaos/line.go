@@ -153,7 +153,7 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	effect, end := f.begin, f.end
 	delay, rest := a.StallTimes()
 	stall := delay + rest
-	h := f.e.sites[v.Site.Index].host.Host
+	h := f.e.sites.at(v.Index).host.Host
 	switch {
 	case h.OwnsLocks():
 	case a.Kind == point.Stop: // without a handler, the signal ends the process at once

@@ -18,7 +18,7 @@ const (
 // endangersLock reports whether a fault would keep a lock from the test. A kill does not, because
 // of [Engine.runOut].
 func (e *Engine) endangersLock(v *track.Visit, kind point.Kind) bool {
-	return v.Locked && !kind.Kills() && !e.sites[v.Site.Index].host.OwnsLocks()
+	return v.Locked && !kind.Kills() && !e.sites.at(v.Index).host.OwnsLocks()
 }
 
 // runOut calls kill once the goroutines of h have had time to leave their critical sections. The

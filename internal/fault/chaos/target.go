@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hashtable"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
@@ -25,20 +26,37 @@ const (
 
 // A target is the moment before or after the calls at a point.
 type target struct {
-	name     sched.Thing  // the subject of its decisions
-	key      uint64       // of name
-	kinds    []*aimedKind // that can be aimed at it
-	*targets              // that it is one of
-	seen     [2]bool      // whether it has had a visit on a connection, and one without
+	// Each visit reads these, so they are adjacent in memory.
+	aimed *kindSet // the kinds that can be aimed at it
+	key   uint64   // of name
+	seen  [2]bool  // whether it has had a visit on a connection, and one without
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
-	visits *[2]uint64 // the later ones, and the first ones; see also Engine.newTarget
+	visits *[2]uint64 // the later ones, and the first ones; nil until Engine.beginTarget
 	boot   int        // of the latest visit
 	latest int64      // when that was
 
-	listed  []sched.Decision // in Config.Listed, and not yet injected
-	rate    float64          // the sum of the rates of kinds
-	version int              // of those rates
+	name   sched.Thing      // the subject of its decisions
+	listed []sched.Decision // in Config.Listed, and not yet injected
+}
+
+// A kindSet is an ordered set of kinds. Thousands of targets share a few sets, and so their rates.
+type kindSet struct {
+	kinds   []*aimedKind
+	rate    float64 // the sum of their rates
+	version int     // of those
+	larger  map[*aimedKind]*kindSet
+}
+
+// with returns the set that has k in addition.
+func (s *kindSet) with(k *aimedKind) *kindSet {
+	if s.larger == nil {
+		s.larger = map[*aimedKind]*kindSet{}
+	}
+	if s.larger[k] == nil {
+		s.larger[k] = &kindSet{kinds: append(slices.Clip(s.kinds), k)}
+	}
+	return s.larger[k]
 }
 
 // aiming is an engine's state for the faults that are aimed at targets.
@@ -48,8 +66,11 @@ type aiming struct {
 	current bool         // their rates are up to date
 	version int          // of those rates
 
-	named map[sched.Thing]bool // the names of the targets
-	lines map[string][]*target // those of each line, on all hosts
+	none     kindSet               // the empty set, from which all others are made
+	named    hashtable.Table[bool] // the keys of the targets
+	lines    map[string][]*target  // the targets of each line, on all hosts
+	counters pages[[2]uint64]      // see target.visits
+	counted  int                   // how many of those are in use
 }
 
 // An aimedKind is a kind with the state of its targets.
@@ -61,7 +82,7 @@ type aimedKind struct {
 
 // newAiming returns the state for those of the kinds that can be aimed.
 func newAiming(kinds []*kind) aiming {
-	a := aiming{named: map[sched.Thing]bool{}, lines: map[string][]*target{}}
+	a := aiming{lines: map[string][]*target{}}
 	for _, k := range kinds {
 		if k.aim != nil {
 			a.kinds = append(a.kinds, &aimedKind{kind: k})
@@ -70,47 +91,55 @@ func newAiming(kinds []*kind) aiming {
 	return a
 }
 
-// newTarget returns a target for a visit. All hosts share the counter of a line, so that a line that
-// only the leader runs gets as many faults as one that all run.
-func (e *Engine) newTarget(v *track.Visit, both *targets) *target {
-	t := &target{visits: new([2]uint64), latest: e.start - 1, targets: both}
+// beginTarget prepares a target for its first visit. All hosts share the counter of a line, so that a
+// line that only the leader runs gets as many faults as one that all run.
+func (e *Engine) beginTarget(t *target, v *track.Visit) {
+	a := &e.aiming
+	t.aimed = &a.none
+	t.latest = e.start - 1
 	if v.Op == point.Run {
-		lines := e.aiming.lines
-		lines[v.Subject] = append(lines[v.Subject], t)
-		t.visits = lines[v.Subject][0].visits
+		others := a.lines[v.Subject]
+		a.lines[v.Subject] = append(others, t)
+		if len(others) > 0 {
+			t.visits = others[0].visits
+			return
+		}
 	}
-	return t
+	t.visits = a.counters.at(a.counted)
+	a.counted++
 }
 
 // addKinds adds the kinds that suit a visit to its target. One point may have messages of the same
 // name over TCP and over UDP, so this is called for the first visit of each.
-func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
+func (e *Engine) addKinds(t *target, both *targets, h Host, v *track.Visit) {
 	for _, k := range e.aiming.kinds {
-		if k.custom != t.custom {
+		if k.custom != both.custom {
 			continue
 		}
-		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && !slices.Contains(t.kinds, k) && k.aim.suits(e, h, v) {
-			t.kinds = append(t.kinds, k)
+		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && !slices.Contains(t.aimed.kinds, k) && k.aim.suits(e, h, v) {
+			t.aimed = t.aimed.with(k)
 			if v.Op != point.Run { // otherwise another host has made those visits, and has counted the line
 				k.targets += int(min(t.visits[0], 1) + min(t.visits[1], 1)) //nolint:gosec // at most 2
 				e.aiming.current = false
 			}
 		}
 	}
-	if len(t.kinds) == 0 || t.name != "" {
+	if len(t.aimed.kinds) == 0 || t.name != "" {
 		return
 	}
 	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
-	if t.caller != 0 {
-		t.name += sched.Thing(" from " + strconv.FormatUint(t.caller, 16))
+	if both.caller != 0 {
+		t.name += sched.Thing(" from " + strconv.FormatUint(both.caller, 16))
 	}
-	if t.custom != nil {
-		t.name += sched.Thing(" for " + t.custom.Name)
+	if both.custom != nil {
+		t.name += sched.Thing(" for " + both.custom.Name)
 	}
-	for e.aiming.named[t.name] { // a request and a pushed message may have the same description
+	t.key = t.name.Key()
+	for *e.aiming.named.At(t.key) { // a request and a pushed message may have the same description
 		t.name += "'"
+		t.key = t.name.Key()
 	}
-	t.key, e.aiming.named[t.name] = t.name.Key(), true
+	*e.aiming.named.At(t.key) = true
 	for _, d := range e.config.Listed {
 		if d.Key == t.key {
 			t.listed = append(t.listed, d)
@@ -148,19 +177,22 @@ const kindBits = 6
 // offerTarget counts a visit, and injects the fault that the seed or the plan has for it.
 func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.Verdict) {
 	now, previous := e.sim.Now(), t.latest
-	if len(t.kinds) == 0 || now == previous {
+	if len(t.aimed.kinds) == 0 || now == previous {
 		return
 	}
 	first := pick(t.boot != v.Boot && v.Op != point.Run, 1, 0)
 	t.boot, t.latest = v.Boot, now
 	if t.visits[first]++; t.visits[first] == 1 {
-		for _, k := range t.kinds {
+		for _, k := range t.aimed.kinds {
 			k.targets++
 		}
 		e.aiming.current = false
 	}
-	possible := func(k *kind) bool { return k != nil && !verdict.Decided() && k.aim.suits(e, h, v) }
 	k := e.drawKind(t, first)
+	if k == nil && e.config.Listed == nil {
+		return
+	}
+	possible := func(k *kind) bool { return k != nil && !verdict.Decided() && k.aim.suits(e, h, v) }
 	due := possible(k) && !e.rests() && !e.passesOver(t, h, v)
 	var number uint64
 	if e.config.Listed != nil {
@@ -196,7 +228,7 @@ func (t *target) listedAt(elapsed int64) (*kind, uint64) {
 		return nil, 0
 	}
 	number := t.listed[0].Nth
-	for _, k := range t.kinds {
+	for _, k := range t.aimed.kinds {
 		if k.position() == number%(1<<kindBits) {
 			return k.kind, number
 		}
@@ -210,19 +242,20 @@ func (e *Engine) drawKind(t *target, first int) *kind {
 	if !a.current {
 		e.updateRates()
 	}
-	if t.version != a.version {
-		t.version, t.rate = a.version, 0
-		for _, k := range t.kinds {
-			t.rate += k.rate
+	set := t.aimed
+	if set.version != a.version {
+		set.version, set.rate = a.version, 0
+		for _, k := range set.kinds {
+			set.rate += k.rate
 		}
 	}
 	elapsed := float64(e.sim.Now()-e.start) + headStart*float64(e.config.Until)
-	chance, x := min(t.rate*elapsed/float64(t.visits[first]), maxChance), uniform(t.key^a.key, 2*t.visits[first]+uint64(first))
+	chance, x := min(set.rate*elapsed/float64(t.visits[first]), maxChance), uniform(t.key^a.key, 2*t.visits[first]+uint64(first))
 	if x >= chance {
 		return nil
 	}
-	x *= t.rate / chance
-	for _, k := range t.kinds {
+	x *= set.rate / chance
+	for _, k := range t.aimed.kinds {
 		if x -= k.rate; x < 0 {
 			return k.kind
 		}

@@ -13,15 +13,15 @@ import (
 // A site is what the engine knows about a fault point.
 type site struct {
 	host    *activity
-	latest  int64 // when a message last passed it
 	targets targets
+	latest  int64               // when a message last passed it
 	custom  []targets           // for each of Config.Custom, so that their number is not limited by kindBits
 	callers map[uint64]*targets // for a change of a file: see [track.Tracker.Caller]
 }
 
 // targets are those before and after a point.
 type targets struct {
-	sides  [2]*target
+	sides  [2]target
 	caller uint64        // or 0
 	custom *custom.Fault // the only kind that they have, or nil
 }
@@ -57,14 +57,13 @@ func (e *Engine) targetsOf(s *site, v *track.Visit) *targets {
 
 // offerTargets offers a visit to the target on its side of the point.
 func (e *Engine) offerTargets(both *targets, h Host, v *track.Visit, verdict *point.Verdict) {
-	side := pick(v.After, 1, 0)
-	if both.sides[side] == nil {
-		both.sides[side] = e.newTarget(v, both)
+	t := &both.sides[pick(v.After, 1, 0)]
+	if t.visits == nil {
+		e.beginTarget(t, v)
 	}
-	t := both.sides[side]
 	if seen := &t.seen[pick(v.Connection != nil, 0, 1)]; !*seen {
 		*seen = true
-		e.addKinds(t, h, v)
+		e.addKinds(t, both, h, v)
 	}
 	e.offerTarget(t, h, v, verdict)
 }
@@ -99,10 +98,7 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 		e.diskFailed(v)
 		return
 	}
-	if n := v.Site.Index + 1 - len(e.sites); n > 0 {
-		e.sites = append(e.sites, make([]site, n)...)
-	}
-	s, side := &e.sites[v.Site.Index], pick(v.After, 1, 0)
+	s, side := e.sites.at(v.Index), pick(v.After, 1, 0)
 	if s.host == nil {
 		s.host = e.activityOf(e.host(v.Host))
 		for _, c := range e.config.Custom {
@@ -138,7 +134,7 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 		e.offerStep(v, verdict)
 	}
 	e.offerTargets(e.targetsOf(s, v), s.host.Host, v, verdict)
-	for i := range s.custom {
+	for i := range e.config.Custom {
 		both := &s.custom[i]
 		if v.Op&point.All != 0 || v.About == both.custom.Name {
 			e.offerTargets(both, s.host.Host, v, verdict)

@@ -11,7 +11,7 @@ import (
 func (t *Tracker) Ask(m *sched.Machine, question point.Visit, covered bool) bool {
 	h := t.host(m)
 	s := t.site(h, point.Ask, protocol.Label{Text: question.Subject}, "")
-	v := Visit{Visit: question, Site: s, At: t.world.Elapsed(), Boot: h.boot, Call: &point.Call{Op: point.Ask}}
+	v := Visit{Visit: question, Site: s, Index: s.index, At: t.world.Elapsed(), Boot: h.boot, Call: &point.Call{Op: point.Ask}}
 	t.Calls++
 	t.countVisit(s)
 	if t.History != nil {

@@ -43,27 +43,27 @@ func (t *Tracker) arrived(m *sched.Machine, locked bool) (held bool) {
 	if int(m.ID()) >= len(t.watched) || !t.watched[m.ID()] {
 		return false
 	}
-	l := t.newLine()
-	if l == nil {
+	id := t.newLine()
+	if id == 0 {
 		return false
 	}
 	h := t.host(m)
-	s := t.lineSite(h, l)
-	s.Visits++
+	l := t.hostLine(h, id)
+	l.visits++
 	if t.History != nil {
-		s.earlier = append(s.earlier, len(t.History.Visits))
+		l.site.earlier = append(l.site.earlier, len(t.History.Visits))
 	}
-	if s.Visits > hotVisits && s.Visits%hotStride != 0 && !t.everyVisit {
+	if l.visits > hotVisits && l.visits%hotStride != 0 && !t.everyVisit {
 		return false
 	}
 
 	t.Calls++
 	t.verdict = point.Verdict{}
-	t.line = Visit{
-		Visit: point.Visit{Host: h.name, Op: point.Run, Subject: l.name},
-		Site:  s, At: t.world.Elapsed(), Boot: h.boot, Locked: locked,
-	}
-	t.Visited(&t.line, &t.verdict)
+	v := &t.line // its other fields stay zero
+	v.Host, v.Op, v.Subject = h.name, point.Run, code.lines[id].name
+	v.Site, v.Index = l.site, l.index
+	v.At, v.Boot, v.Locked = t.world.Elapsed(), h.boot, locked
+	t.Visited(v, &t.verdict)
 	if t.verdict.Hold == nil {
 		return false
 	}
@@ -71,41 +71,51 @@ func (t *Tracker) arrived(m *sched.Machine, locked bool) (held bool) {
 	return true
 }
 
-// newLine returns the outermost line of the calling goroutine that it was not at the last time, or
-// else the innermost one. So a call counts as a line of the caller, and a getter has a point for each.
-func (t *Tracker) newLine() *line {
-	now := t.chain()
-	if len(now.lines) == 0 || now.initializes {
-		return nil
-	}
+// newLine returns the line that the calling goroutine has got to, or 0. See [chain.firstNew].
+func (t *Tracker) newLine() lineID {
 	g := int(sched.CurrentGoroutine())
 	t.latest = grown(t.latest, g)
-	before := t.latest[g]
-	t.latest[g] = now
-	if before == nil {
-		return now.lines[0]
+	m := code.stacks.next[t.latest[g]]
+	hash := hook.Of(t.world).StackHash()
+	if m.hash != hash {
+		t.limitStacks()
+		s, from := code.stacks, t.latest[g]
+		known := s.moves.At(hash + uint64(from)*0x9e3779b97f4a7c15) //nolint:gosec // it is an index
+		if known.hash != hash {
+			to := t.chain(hash)
+			*known = move{hash: hash, chain: to, line: s.chains[to].firstNew(&s.chains[from])}
+		}
+		m = *known
+		s.next[from] = m
 	}
-	i := 0
-	for i < len(now.lines)-1 && i < len(before.lines) && now.lines[i] == before.lines[i] {
-		i++
+	if m.line != 0 {
+		t.latest[g] = m.chain
 	}
-	return now.lines[i]
+	return m.line
 }
 
-func (t *Tracker) lineSite(h *host, l *line) *Site {
-	h.lines = grown(h.lines, l.index)
-	if h.lines[l.index] != nil {
-		return h.lines[l.index]
+// A hostLine counts the visits of a host at a line. It saves a look at the site, which is much larger.
+type hostLine struct {
+	site   *Site // nil before the first visit
+	index  int   // of the site
+	visits uint64
+}
+
+func (t *Tracker) hostLine(h *host, id lineID) *hostLine {
+	h.lines = grown(h.lines, int(id))
+	l := &h.lines[id]
+	if l.site != nil {
+		return l
 	}
-	s := &Site{Index: len(t.sites)}
-	s.Name = point.Name{Host: h.name, Op: point.Run, Subject: l.name}
+	s := &Site{index: len(t.sites)}
+	s.Name = point.Name{Host: h.name, Op: point.Run, Subject: code.lines[id].name}
 	s.Fixed = true
 	if t.Locate {
-		s.Lines = []string{l.frame.String()}
+		s.Lines = []string{code.lines[id].frame.String()}
 	}
-	h.lines[l.index] = s
 	t.sites = append(t.sites, s)
-	return s
+	l.site, l.index = s, s.index
+	return l
 }
 
 // VisitsBetween returns how often a host was at a line after the first from visits of the history, up

@@ -24,8 +24,8 @@ type host struct {
 	siblings map[point.Name]int // the number of sites that each generalization covers
 	cache    map[string]*Site   // by Tracker.key
 	files    map[*simfs.Inode]*file
-	lines    []*Site // by the index of the line
-	file     *file   // the latest of those, or nil
+	lines    []hostLine // by their IDs
+	file     *file      // the latest of those, or nil
 
 	datagrams [32]struct { // by a hash of the label and the peer
 		recent
@@ -149,7 +149,7 @@ func (t *Tracker) admit(h *host, name point.Name, fixed bool) *Site {
 	for _, parent := range parents {
 		h.siblings[parent]++
 	}
-	s := &Site{Tally: point.Tally{Name: name, Fixed: fixed}, Index: len(t.sites)}
+	s := &Site{Tally: point.Tally{Name: name, Fixed: fixed}, index: len(t.sites)}
 	h.sites[name], t.sites = s, append(t.sites, s)
 	return s
 }

@@ -18,8 +18,8 @@ import (
 // A Site is a point of one run.
 type Site struct {
 	point.Tally
-	Index int // among the sites of the run, from 0
 
+	index   int   // see Visit.Index
 	earlier []int // for each visit of a line: how many visits the history had
 }
 
@@ -27,6 +27,7 @@ type Site struct {
 type Visit struct {
 	point.Visit
 	Site       *Site
+	Index      int                // of Site among the sites of the run, from 0
 	At         time.Duration      // since the world began
 	Boot       int                // of the host
 	Connection *simnet.Connection // or nil
@@ -80,11 +81,10 @@ type Tracker struct {
 	sites      []*Site
 	functions  map[stack]string // see [Tracker.function]
 
-	watched    []bool // by the ID of a machine: see WatchLines
-	everyVisit bool   // of a line is reported
-	chains     *chainCache
-	latest     []*chain // by the number of a goroutine
-	line       Visit    // the latest of a line
+	watched    []bool    // by the ID of a machine: see WatchLines
+	everyVisit bool      // of a line is reported
+	latest     []chainID // by the number of a goroutine
+	line       Visit     // the latest of a line
 
 	datagrams protocol.DatagramNamer
 	key       []byte // for looking up sites
@@ -172,7 +172,8 @@ func (t *Tracker) add(h *host, c *point.Call, s *Site, subject, peer string) {
 	t.current = slices.Grow(t.current, 1)[:len(t.current)+1]
 	v := &t.current[len(t.current)-1]
 	v.Host, v.Op, v.Role, v.Subject, v.Peer = h.name, c.Op, s.Role, subject, peer
-	v.Site, v.Boot, v.Connection, v.Client, v.Size = s, h.boot, c.Connection, c.Client, c.Size
+	v.Site, v.Index = s, s.index
+	v.Boot, v.Connection, v.Client, v.Size = h.boot, c.Connection, c.Client, c.Size
 }
 
 // count counts a visit of the current call.
@@ -201,6 +202,16 @@ func (t *Tracker) Tallies() []point.Tally {
 	list := make([]point.Tally, len(t.sites))
 	for i, s := range t.sites {
 		list[i] = s.Tally
+	}
+	for _, h := range t.hosts {
+		if h == nil {
+			continue
+		}
+		for _, l := range h.lines {
+			if l.site != nil {
+				list[l.index].Visits = l.visits
+			}
+		}
 	}
 	return list
 }
