@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hashtable"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 )
@@ -120,8 +121,15 @@ func (s *Stream) first(c Choice, key, nth uint64) uint64 {
 	return mix(mix(s.base^key)^nth) ^ uint64(c)*0x9e3779b97f4a7c15
 }
 
-// Marks reports whether decisions are recorded, and so Mark is worth the time that a hash takes.
-func (s *Stream) Marks() bool { return s.w != nil && s.w.decisions != nil }
+// Marks reports whether decisions are recorded, or are found by their marks. Otherwise Mark is not
+// worth the time that a hash takes.
+func (s *Stream) Marks() bool {
+	if s.w == nil || s.w.decisions == nil {
+		return false
+	}
+	plan := s.w.decisions.plan
+	return !hook.Of(s.w).Unrecorded || plan != nil && plan.ByMark
+}
 
 // Mark identifies the next decision by its content, such as a hash of the packet, which is not 0.
 // Where a change of the run adds or removes packets, the fifth one is another than before; a
@@ -160,11 +168,11 @@ func (d Decision) String() string {
 // decisions are those of one run: which were made, and the plan that says which to keep.
 type decisions struct {
 	plan  *Plan
-	made  []Decision          // the last one stays only if drawn is set when the next begins
-	drawn bool                // the last of them had an effect
-	salt  uint64              // changes all draws, if not 0: see Redraw
-	again map[Decision]uint64 // how many decisions had a mark, by identity
-	bytes []byte              // change the draws of some: see Change
+	made  []Decision              // the last one stays only if drawn is set when the next begins
+	drawn bool                    // the last of them had an effect
+	salt  uint64                  // changes all draws, if not 0: see Redraw
+	again hashtable.Table[uint64] // how many decisions had a mark, by a hash of their identity
+	bytes []byte                  // change the draws of some: see Change
 
 	quirks []Decision // kept apart from made: see drawQuirk
 }
@@ -174,16 +182,16 @@ type decisions struct {
 // to meet the same fate.
 func (ds *decisions) begin(w *World, c Choice, about Subject, d Decision) (as uint64, calm bool) {
 	if d.Mark != 0 {
-		if ds.again == nil {
-			ds.again = map[Decision]uint64{}
-		}
-		same := d.identity(true)
-		d.Again = ds.again[same]
-		ds.again[same]++
+		again := ds.again.At(mix(mix(d.Key^uint64(c)) ^ d.Mark))
+		d.Again = *again
+		*again++
 	}
 	nth, kept := ds.plan.keeps(d)
 	if !kept {
 		return 0, true
+	}
+	if hook.Of(w).Unrecorded && c != ChooseStall { // a stall keeps its length in its decision
+		return nth, false
 	}
 	d.Nth = nth
 	// Most decisions have no effect: no loss, no fault. Those are dropped as soon as the next begins.

@@ -70,6 +70,8 @@ type (
 
 		NoClauses bool // the observer needs no descriptions of faults
 
+		Unrecorded bool // the run may follow a plan, but nobody will ask for its decisions
+
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
 		// unrecorded. Stalls must have ended.
 		Unplanned bool

@@ -160,6 +160,7 @@ type path struct {
 	downlink *queue // … and of the receiving host, behind it; nil if there is none
 	bad      bool   // in a burst of losses
 	order    uint64
+	name     string
 	key      uint64 // of the decisions about it
 	newest   uint64 // highest order delivered
 
@@ -203,7 +204,7 @@ func (p *path) onCopy(c sched.Choice, d *Datagram, copy uint64) *sched.Stream {
 // Key is the same for a link between the same hosts.
 func (p *path) Key() uint64 { return p.key }
 
-func (p *path) String() string { return p.from.name + " > " + p.to.name }
+func (p *path) String() string { return p.name }
 
 // severed reports whether nothing comes through.
 func (p *path) severed() bool { return p.cut || p.partitioned || p.flapped }

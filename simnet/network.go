@@ -241,7 +241,7 @@ func (n *Network) path(from, to *Stack) *path {
 	if p := from.pathTo(to); p != nil {
 		return p
 	}
-	p := &path{n: n, from: from, to: to, link: n.def}
+	p := &path{n: n, from: from, to: to, link: n.def, name: from.name + " > " + to.name}
 	p.key = sched.Thing(p.String()).Key()
 	if to.index == serverIndex {
 		p.partitioned = from.alone

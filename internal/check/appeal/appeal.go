@@ -168,7 +168,7 @@ func (h *hearing) cachedControl(seed uint64, in trial.Input) evidence {
 	if e, found := h.controls[key]; found {
 		return e
 	}
-	o := h.Control(seed, trial.Request{Input: in})
+	o := h.Control(seed, trial.Request{Input: in, Record: trial.Record{NoDecisions: true}})
 	e := evidenceOf(o)
 	if o.Abandoned {
 		h.out.Unsettled = true

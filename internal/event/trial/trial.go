@@ -52,6 +52,8 @@ type Record struct {
 	Points    bool // tally fault points, with their source lines, and errors
 	History   bool // record the visits of fault points, and the effects of faults
 
+	NoDecisions bool // do not record random decisions, even if the run follows a plan
+
 	Statements bool           // the visits of fault points have the text of SQL statements
 	Accesses   *event.Window  // with Events: record the accesses in it
 	Stop       *time.Duration // the virtual time of a breakpoint

@@ -59,3 +59,24 @@ func TestListedFaultsGiveSameRun(t *testing.T) {
 		}
 	}
 }
+
+// A control run follows a plan without recording its decisions.
+func TestRecordingDecisionsChangesNoRun(t *testing.T) {
+	defer sched.Rest()
+	for seed := range uint64(6) {
+		req := trial.Request{Input: trial.Input{Extent: trial.ToEndOfBody}, Record: trial.Record{Decisions: true}}
+		req.Reseed = func(uint64) uint64 { return seed }
+		made := bench.Simulate(needsAllHosts, req).Decisions()
+		req.Plan = &sched.Plan{Keep: made[:len(made)/2], ByMark: seed%2 == 0}
+		req.Plan.KeepAll(sched.ChooseOperation, true)
+		recorded := bench.Simulate(needsAllHosts, req)
+		req.Record = trial.Record{NoDecisions: true}
+		unrecorded := bench.Simulate(needsAllHosts, req)
+		if unrecorded.Fingerprint() != recorded.Fingerprint() {
+			t.Errorf("seed %d has another run when its decisions are not recorded", seed)
+		}
+		if got, all := len(unrecorded.Decisions()), len(recorded.Decisions()); got >= all {
+			t.Errorf("seed %d has recorded %d of %d decisions, want only its stalls", seed, got, all)
+		}
+	}
+}
