@@ -10,14 +10,32 @@ import (
 func LastWords(output []string) string {
 	const longestStack, closely = 200, 3 // lines
 	end := strings.Join(output[max(0, len(output)-longestStack):], "\n")
-	end = strings.TrimSpace(stack.ReplaceAllString(end, ""))
-	lines := strings.Split(end, "\n")
+	lines := strings.Split(strings.TrimSpace(withoutStacks(end)), "\n")
 	last := lines[len(lines)-1]
 	recent := lines[max(0, len(lines)-closely):]
 	if i := slices.IndexFunc(recent, LooksLikeError); i >= 0 && !LooksLikeError(last) {
 		return Gist(recent[i]) + " " + Gist(last)
 	}
 	return Gist(last)
+}
+
+// withoutStacks removes the stacks from a text. It spares most logs the slow regular expression.
+func withoutStacks(text string) string {
+	for line := range strings.Lines(text) {
+		if mayBeInStack(line) {
+			return stack.ReplaceAllString(text, "")
+		}
+	}
+	return text
+}
+
+// mayBeInStack reports whether a match of [stack] can end with a line.
+func mayBeInStack(line string) bool {
+	first, rest, _ := strings.Cut(strings.Trim(line, " \t\n\f\r"), " ")
+	if rest != "" && !strings.HasPrefix(rest, "+0x") {
+		return first == "goroutine"
+	}
+	return first == "stack:" || strings.Contains(first, ".go:") || strings.Contains(first, ".s:")
 }
 
 // LooksLikeError reports whether a line of a program's output may report an error.

@@ -42,7 +42,7 @@ func statement(message string) []string {
 	lines := []string{first}
 	seen := []string{withoutPlaceholders(wording(first))}
 	afterListing := false
-	for line := range strings.Lines(stack.ReplaceAllString(rest, "")) {
+	for line := range strings.Lines(withoutStacks(rest)) {
 		line = strings.TrimRight(line, " \t\r\n")
 		counts := isProse(line) || counted.MatchString(line) && !afterListing
 		afterListing = !counts && line != ""
