@@ -49,7 +49,7 @@ func schedulerPatches() []Patch {
 		// for its own purposes, depends on the machine: the token stays.
 		{File: "runtime/mgc.go", Edits: []Edit{
 			{In: "func gcStart(", Find: "\tif gp := getg(); gp.bubble != nil {\n",
-				Replace: "\tif gp := getg(); gp.dst.world != nil {\n\t\tgp.dst.rt++\n\t\tdefer func() {\n\t\t\tgp.dst.rt--\n\t\t}()\n\t}\n$0"},
+				Replace: "\tif gp := getg(); gp.dst.world != nil {\n\t\tdstBeforeCollection()\n\t\tgp.dst.rt++\n\t\tdefer func() {\n\t\t\tgp.dst.rt--\n\t\t}()\n\t}\n$0"},
 			{Find: "\t\tGosched()\n", Replace: "\t\tdstKeepGosched()\n", Count: 4},
 		}},
 		{File: "runtime/mgcmark.go", Edits: []Edit{
@@ -111,4 +111,11 @@ func schedulerPatches() []Patch {
 				Replace: "$0\tif x, ok := p.dst.get(); ok {\n\t\tif x == nil && p.New != nil {\n\t\t\tx = p.New()\n\t\t}\n\t\treturn x\n\t}\n"},
 		}},
 	}
+}
+
+// preemptionPatches leave a world on its thread while nothing else wants to run there.
+func preemptionPatches() []Patch {
+	return feature{loss: "long seeds are slower"}.of(Patch{File: "runtime/proc.go", Edits: []Edit{
+		{In: "func retake(", Find: "pd.schedwhen+forcePreemptNS <= now", Replace: "$0 && !dstUndisturbed(pp, now)"},
+	}})
 }

@@ -23,5 +23,5 @@ func patches(release string) []Patch {
 	list = append(list, portablePatches(release)...)
 
 	// The optional patches come last, so that no anchor above can depend on them.
-	return slices.Concat(list, allocPatches(), memoPatches(), bootPatches(), layoutPatches(), seedPatches(), defaultsPatches())
+	return slices.Concat(list, allocPatches(), memoPatches(), bootPatches(), layoutPatches(), preemptionPatches(), seedPatches(), defaultsPatches())
 }

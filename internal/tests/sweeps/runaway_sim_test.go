@@ -74,6 +74,18 @@ func init() {
 			}
 		})
 	}
+	child.Tests["peak"] = func(t *testing.T) {
+		t.Helper()
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a").Do(func() {
+				buffers := make([][]byte, w.Seed())
+				for i := range 600 {
+					buffers[i%len(buffers)] = make([]byte, 1<<20)
+				}
+				runtime.KeepAlive(buffers)
+			})
+		})
+	}
 	child.Tests["failure behind slow seed"] = func(t *testing.T) {
 		t.Helper()
 		dst.Run(t, func(w *dst.World) {
@@ -137,6 +149,15 @@ func TestMemoryIsCheckedAtTheEnd(t *testing.T) {
 	child.RunEnv(t, "buffers", env, "-dst.seed=16").Has(t, "host a exceeded the memory limit")
 	child.RunEnv(t, "buffers", env, "-dst.seed=17").Has(t, "host a exceeded the memory limit")
 	child.RunEnv(t, "buffers", append(env, "GOGC=off"), "-dst.seed=1").Passes(t)
+}
+
+// The host drops its memory within milliseconds. The seed is the number of MiB that it holds at once.
+func TestBriefPeakOfMemory(t *testing.T) {
+	env := []string{"DST_LIMITS=memory=64MiB"}
+	for range 3 {
+		child.RunEnv(t, "peak", env, "-dst.seed=600").Has(t, "exceeded the memory limit")
+	}
+	child.RunEnv(t, "peak", env, "-dst.seed=8").Passes(t)
 }
 
 // One worker prints its failure while the other uses up the budget. On a busy machine, it may not get to.
