@@ -49,10 +49,7 @@ type Descriptor struct {
 }
 
 // An Inventory lists the resources of one world's processes.
-type Inventory struct {
-	world *sched.World
-	calls map[uintptr]*call
-}
+type Inventory struct{ world *sched.World }
 
 // A call is a resolved program counter.
 type call struct {
@@ -60,8 +57,11 @@ type call struct {
 	inProgram, native bool
 }
 
+// calls holds the program counters that any run has resolved. Only one world runs at a time.
+var calls = map[uintptr]*call{}
+
 // New returns the inventory of a world.
-func New(w *sched.World) *Inventory { return &Inventory{w, map[uintptr]*call{}} }
+func New(w *sched.World) *Inventory { return &Inventory{world: w} }
 
 // Watch records from now on where a process opens files and sockets.
 func (in *Inventory) Watch(t descriptor.Table) { t.WatchOpens(in.lineage) }
@@ -70,7 +70,7 @@ func (in *Inventory) Watch(t descriptor.Table) { t.WatchOpens(in.lineage) }
 func (in *Inventory) lineage() (list []hook.Goroutine) {
 	for g := range hook.Of(in.world).Inspector.Lineage {
 		list = append(list, *g)
-		if slices.ContainsFunc(g.Stack, func(pc uintptr) bool { return in.resolve(pc).inProgram }) {
+		if slices.ContainsFunc(g.Stack, func(pc uintptr) bool { return resolve(pc).inProgram }) {
 			break
 		}
 	}
@@ -96,7 +96,7 @@ func (in *Inventory) Descriptors(t descriptor.Table) (list []Descriptor) {
 // Goroutines lists the goroutines of a process apart from the calling one, oldest first. It leaves
 // out those on which the simulator runs the threads of an installed program.
 func (in *Inventory) Goroutines(p *sched.Process) (list []Goroutine) {
-	native := func(pc uintptr) bool { return in.resolve(pc).native }
+	native := func(pc uintptr) bool { return resolve(pc).native }
 	for g := range hook.Of(in.world).Inspector.Goroutines(p) {
 		if g.Number != sched.CurrentGoroutine() && !slices.ContainsFunc(g.Stack, native) {
 			list = append(list, in.goroutine(g))
@@ -112,7 +112,7 @@ func (in *Inventory) Current() Goroutine { return in.goroutine(&in.lineage()[0])
 func (in *Inventory) goroutine(raw *hook.Goroutine) Goroutine {
 	g := Goroutine{
 		Stack: in.stack(raw.ID, raw.Stack), Number: raw.Number, State: raw.Reason, Lost: raw.Lost,
-		Since: time.Duration(max(0, raw.Parked-sched.Epoch)), Creator: in.resolve(raw.Creator).Frame,
+		Since: time.Duration(max(0, raw.Parked-sched.Epoch)), Creator: resolve(raw.Creator).Frame,
 	}
 	for _, a := range raw.Ancestors {
 		g.Ancestors = append(g.Ancestors, in.stack(a.ID, a.Stack))
@@ -123,7 +123,7 @@ func (in *Inventory) goroutine(raw *hook.Goroutine) Goroutine {
 func (in *Inventory) stack(id uint64, pcs []uintptr) Stack {
 	s := Stack{Go: id}
 	for _, pc := range pcs {
-		switch c := in.resolve(pc); {
+		switch c := resolve(pc); {
 		case c.Function == "runtime.gopanic": // what precedes it are deferred calls
 			s.Frames, s.Callee = nil, "panic"
 		case c.inProgram:
@@ -135,12 +135,12 @@ func (in *Inventory) stack(id uint64, pcs []uintptr) Stack {
 	return s
 }
 
-func (in *Inventory) resolve(pc uintptr) *call {
-	c := in.calls[pc]
+func resolve(pc uintptr) *call {
+	c := calls[pc]
 	if c == nil {
 		f, _ := runtime.CallersFrames([]uintptr{pc}).Next()
 		c = &call{Frame: event.FrameOf(f), native: event.IsNative(f)}
-		c.inProgram, in.calls[pc] = c.InProgram(), c
+		c.inProgram, calls[pc] = c.InProgram(), c
 	}
 	return c
 }

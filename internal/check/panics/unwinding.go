@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -107,8 +108,25 @@ func (t *Tracker) Begin(subject string, value any, text string) {
 	u.text = text
 	u.nested = false
 	u.recovered = false
-	u.stack = make([]uintptr, 64)
-	u.stack = u.stack[:runtime.Callers(2, u.stack)]
+	u.stack = t.stackOf(value)
+}
+
+// stacks holds recent stacks by their hashes. Some decoders panic at the end of each message.
+var stacks [256]struct {
+	hash uint64
+	pcs  []uintptr
+}
+
+// stackOf returns the stack of the caller of Begin, which must not be changed.
+func (t *Tracker) stackOf(value any) []uintptr {
+	hash := hook.Of(t.sw).StackHash()
+	known := &stacks[hash>>1%uint64(len(stacks))]
+	_, maySkipFrame := value.(runtime.Error) // a signal may interrupt a function without a frame pointer
+	if known.hash != hash || hash == 0 || maySkipFrame {
+		pcs := make([]uintptr, 64)
+		known.hash, known.pcs = hash, pcs[:runtime.Callers(3, pcs)]
+	}
+	return known.pcs
 }
 
 // Recover records that a deferred call has recovered the panic of the calling goroutine.
