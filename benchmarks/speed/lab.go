@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,10 +29,9 @@ type workload struct {
 	seeds     int    // in each round
 	unit      string // of work, if that is not a seed; the test then has the flag -units
 	portable  bool   // the baseline gets a copy of the working tree's directory
-	checks    string // of a cluster, the file that sets dst.AllChecks
+	service   bool   // it tests a real service, so its seeds may fail, and are profiled
+	checks    string // of a service, the file that sets dst.AllChecks
 }
-
-func (w workload) isCluster() bool { return w.checks != "" }
 
 // A lab builds and runs workloads.
 type lab struct {
@@ -62,6 +62,10 @@ type usage struct {
 	cpu     time.Duration
 	peakKiB int64 // resident memory of the largest process
 	units   int   // of a workload's work
+
+	// These are set for a service.
+	fingerprints []uint64 // in the order of the seeds
+	profile      string   // the path of a CPU profile, unless there were workers
 }
 
 // speed returns the units of work per CPU second.
@@ -126,11 +130,12 @@ func (l *lab) build(tree string, w workload, flags ...string) (string, error) {
 	if _, _, err := l.execute(tree, "go", "build", "-o", dst, "./cmd/dst"); err != nil {
 		return "", err
 	}
-	_, _, err := l.execute(filepath.Join(tree, w.dir), dst, append([]string{"test", "-vet=off", "-c", "-o", binary}, flags...)...)
+	args := []string{"CGO_ENABLED=0", dst, "test", "-vet=off", "-c", "-o", binary} // hosts cannot call C
+	_, _, err := l.execute(filepath.Join(tree, w.dir), "env", append(args, flags...)...)
 	return binary, err
 }
 
-// sweep runs the seeds from first to last, which must pass unless they test a cluster. Each binary has
+// sweep runs the seeds from first to last, which must pass unless they test a service. Each binary has
 // a cache of its own.
 func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 	unitsFile := binary + ".units"
@@ -141,11 +146,18 @@ func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 		args = append(args, "-dst.workers=0", "-units="+unitsFile)
 	}
 	results := fmt.Sprintf("%s.%d-%d.json", binary, first, last)
-	if w.isCluster() {
+	if w.service {
 		args = append(args, "-dst.shrink=0", "-dst.json="+results)
 	}
+	var profile string
+	if w.service && *workersFlag == 0 {
+		profile = results + ".profile"
+		args = append(args, "-test.cpuprofile="+profile)
+	}
 	out, used, err := l.execute(l.temp, "env", args...)
-	if w.isCluster() && ranSeeds(results) == last-first+1 { // some find real bugs
+	used.fingerprints = fingerprintsIn(results)
+	used.profile = profile
+	if len(used.fingerprints) == last-first+1 { // some find real bugs
 		err = nil
 	}
 	if strings.Contains(out, "no tests to run") {
@@ -160,15 +172,19 @@ func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 	return used, err
 }
 
-// ranSeeds returns the number of seeds with a result in a file of -dst.json, and removes the file.
-func ranSeeds(path string) (n int) {
+// fingerprintsIn returns those of the seeds with a result in a file of -dst.json, and removes the file.
+func fingerprintsIn(path string) (list []uint64) {
 	content, _ := os.ReadFile(path)
 	_ = os.Remove(path)
+	bySeed := map[uint64]uint64{}
 	for line := range bytes.Lines(content) {
 		var entry report.Entry
 		if json.Unmarshal(line, &entry) == nil && entry.Ended != nil {
-			n++
+			bySeed[entry.Ended.Seed] = entry.Ended.Fingerprint
 		}
 	}
-	return n
+	for _, seed := range slices.Sorted(maps.Keys(bySeed)) {
+		list = append(list, bySeed[seed])
+	}
+	return list
 }

@@ -29,10 +29,13 @@ var (
 	httpCrash = workload{dir: "internal/compare", test: "TestHTTPCrash", seeds: 4000}
 	sleeps    = workload{dir: "internal/compare", test: "TestSleeps", seeds: 1000}
 	naiveCalm = workload{dir: "examples/udpservice", test: "TestNaiveCalm", seeds: 5000}
-	etcd      = workload{dir: "examples/etcd", test: "TestStore", seeds: 20, checks: "etcd_test.go"}
-	nats      = workload{dir: "examples/nats", test: "TestOrders", seeds: 20, checks: "nats_test.go"}
-	raft      = workload{dir: "examples/raft", test: "TestLinearizable", seeds: 20, checks: "sim_test.go"}
-	serf      = workload{dir: "examples/serf", test: "TestTags", seeds: 20, checks: "serf_test.go"}
+	etcd      = workload{dir: "examples/etcd", test: "TestStore", seeds: 20, service: true, checks: "etcd_test.go"}
+	nats      = workload{dir: "examples/nats", test: "TestOrders", seeds: 20, service: true, checks: "nats_test.go"}
+	raft      = workload{dir: "examples/raft", test: "TestLinearizable", seeds: 20, service: true, checks: "sim_test.go"}
+	serf      = workload{dir: "examples/serf", test: "TestTags", seeds: 20, service: true, checks: "serf_test.go"}
+	turn      = workload{dir: "benchmarks/speed/testdata/turn", test: "TestTURN", seeds: 100, service: true, portable: true}
+	stan      = workload{dir: "benchmarks/causes/testdata/stan", test: "TestStan", seeds: 20, service: true}
+	olric     = workload{dir: "benchmarks/causes/testdata/olric", test: "TestFaults", seeds: 40, service: true}
 	chaos     = workload{dir: "examples/databases/cost", test: "TestChaos", seeds: 20, unit: "boots", portable: true}
 	queries   = workload{dir: "examples/databases/cost", test: "TestQueries", seeds: 3, unit: "queries", portable: true}
 	idle      = workload{dir: "examples/databases/cost", test: "TestIdle", seeds: 10, unit: "idle minutes", portable: true}
@@ -55,6 +58,9 @@ var measurements = []measurement{
 	{"cluster/NATS", (*lab).speedup, nats},
 	{"cluster/raft", (*lab).speedup, raft},
 	{"cluster/Serf", (*lab).speedup, serf},
+	{"cluster/TURN", (*lab).speedup, turn},
+	{"cluster/stan", (*lab).speedup, stan},
+	{"cluster/olric", (*lab).speedup, olric},
 	{"checks/etcd", (*lab).checkingCost, etcd},
 	{"checks/NATS", (*lab).checkingCost, nats},
 	{"checks/raft", (*lab).checkingCost, raft},

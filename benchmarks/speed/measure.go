@@ -64,6 +64,30 @@ func (c comparison) describe(unit, first, second string) string {
 		b/a, slices.Min(ratios), slices.Max(ratios), unit, a, first, b, second)
 }
 
+// describeFingerprints says how many seeds have had the same run in both binaries.
+func (c comparison) describeFingerprints() string {
+	equal, all := 0, 0
+	for _, round := range c {
+		for i, fingerprint := range round[0].fingerprints {
+			all++
+			if fingerprint == round[1].fingerprints[i] {
+				equal++
+			}
+		}
+	}
+	return fmt.Sprintf("%d of %d fingerprints are equal", equal, all)
+}
+
+// profiles returns the CPU profiles of one of the binaries.
+func (c comparison) profiles(side int) (paths []string) {
+	for _, round := range c {
+		if path := round[side].profile; path != "" {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
 // speedup compares the baseline with the working tree.
 func (l *lab) speedup(w workload) (string, error) {
 	baseline, err := l.baseline()
@@ -86,7 +110,23 @@ func (l *lab) speedup(w workload) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return c.describe(cmp.Or(w.unit, "seeds"), "at "+l.commit[:7], "now"), nil
+	speeds := c.describe(cmp.Or(w.unit, "seeds"), "at "+l.commit[:7], "now")
+	if !w.service {
+		return speeds, nil
+	}
+	lines := []string{speeds, c.describeFingerprints()}
+	for side, name := range []string{"at " + l.commit[:7], "now"} {
+		profiles := c.profiles(side)
+		if len(profiles) == 0 {
+			continue
+		}
+		s, err := l.sharesOf(binaries[side], profiles)
+		if err != nil {
+			return "", err
+		}
+		lines = append(lines, name+": "+s.String())
+	}
+	return strings.Join(lines, "\n\t"), nil
 }
 
 // linkingCost compares a binary that also contains a large program with one that does not.
@@ -151,7 +191,7 @@ func (l *lab) memory(w workload) (string, error) {
 	}
 	var peaks []string
 	lengths := []int{1000, 10_000, 30_000}
-	if w.isCluster() {
+	if w.service {
 		lengths = []int{100, 1000}
 	}
 	for _, seeds := range lengths {

@@ -1,0 +1,21 @@
+module github.com/dstkit/dst/benchmarks/speed/testdata/turn
+
+go 1.26.0
+
+require (
+	github.com/dstkit/dst v0.0.0
+	github.com/pion/logging v0.2.4
+	github.com/pion/stun/v3 v3.0.0
+	github.com/pion/turn/v4 v4.1.1
+)
+
+require (
+	github.com/pion/dtls/v3 v3.0.1 // indirect
+	github.com/pion/randutil v0.1.0 // indirect
+	github.com/pion/transport/v3 v3.0.7 // indirect
+	github.com/wlynxg/anet v0.0.3 // indirect
+	golang.org/x/crypto v0.32.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+)
+
+replace github.com/dstkit/dst => ../../../..
