@@ -53,6 +53,9 @@ func TestAnalyzers(t *testing.T) {
 }
 
 func TestEscapeInSimulation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("type-checks packages of the standard library")
+	}
 	skipPackagesWithoutFacts(t)
 	report.Sim = true
 	defer func() { report.Sim = false }()
@@ -60,6 +63,9 @@ func TestEscapeInSimulation(t *testing.T) {
 }
 
 func TestMapiterFixes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("type-checks packages of the standard library")
+	}
 	skipPackagesWithoutFacts(t)
 	analysistest.RunWithSuggestedFixes(t, analysistest.TestData(), mapiter.Analyzer, "mapiter/fix")
 }

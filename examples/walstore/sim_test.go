@@ -50,15 +50,14 @@ const enough = 200
 //
 //	DST_SEEDS=500 DST_WORKERS=0 dst test -timeout 1h ./examples/walstore -run TestSeeds -update
 func TestSeeds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	rows := map[wal.Bug][]string{}
 	total := 0
 	for _, bug := range bugs {
 		for _, model := range models {
 			t.Run(nameOf(bug)+"/"+model.String(), func(t *testing.T) {
-				seeds := enough
-				if testing.Short() && bug == wal.NoBug {
-					seeds = 20
-				}
 				acks, snapshots := 0, 0
 				ran := map[uint64]bool{} // minimizing runs a seed many times
 				var found []uint64       // the failing seeds, for the README
@@ -77,7 +76,7 @@ func TestSeeds(t *testing.T) {
 						}
 						w.Failf("violation: %v", err)
 					}
-				}, options(bug, seeds)...)
+				}, options(bug, enough)...)
 				runs := len(ran)
 				if runs >= enough && bug == wal.NoBug && (acks < 5*runs || snapshots < runs/10) {
 					t.Errorf("only %d acknowledged puts and %d snapshots in %d runs", acks, snapshots, runs)
@@ -142,6 +141,9 @@ func TestTable(t *testing.T) {
 // A seed is the same run in any process, whatever the garbage collector does and
 // however many processors there are.
 func TestSameRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	exe, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -108,7 +108,13 @@ func drains(flaw ledger.Flaw) func(*dst.World) {
 	}
 }
 
-func TestLedger(t *testing.T)   { dst.Run(t, keepsPromises(ledger.None, client.None), dst.Seeds(16)) }
+func TestLedger(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
+	dst.Run(t, keepsPromises(ledger.None, client.None), dst.Seeds(16))
+}
+
 func TestShutdown(t *testing.T) { dst.Run(t, drains(ledger.None)) }
 
 func TestFlaws(t *testing.T) {

@@ -20,8 +20,11 @@ var update = flag.Bool("update", false, "write control.txt")
 // TestParity holds each drop-in package to its package of std: the same names,
 // the same types and values, and nothing else but what control.txt lists.
 func TestParity(t *testing.T) {
+	if testing.Short() {
+		t.Skip("type-checks packages of the standard library")
+	}
 	systems := []string{runtime.GOOS, "windows", "darwin"}
-	if testing.Short() || sched.Available() { // std for simulation is for linux alone
+	if sched.Available() { // std for simulation is for linux alone
 		systems = systems[:1]
 	}
 	if _, err := os.Stat(filepath.Join(runtime.GOROOT(), "src/net/net.go")); err != nil {

@@ -13,6 +13,9 @@ import (
 
 // The installed go command decides what the packages, the tags and the binary's arguments are.
 func TestParseAgreesWithGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the go command many times")
+	}
 	dir := t.TempDir()
 	for name, content := range map[string]string{
 		"go.mod": "module m\n", "m_test.go": "package m\n", "a/a_test.go": "package a\n", "b/b_test.go": "package b\n",

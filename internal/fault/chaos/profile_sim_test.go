@@ -160,6 +160,9 @@ func TestDefaultSeedsHaveDifferentFaults(t *testing.T) {
 }
 
 func TestProfiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	if names := chaos.ProfileNames(); len(names) < len(profileLogs) {
 		t.Errorf("expected a profile for each row of profileLogs, found only %q", names)
 	}

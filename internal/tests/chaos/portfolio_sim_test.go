@@ -99,6 +99,9 @@ func init() {
 }
 
 func TestShapesFindTheirBugs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for _, shape := range shapes {
 		t.Run(shape.profile, func(t *testing.T) {
 			const seeds = 40

@@ -132,6 +132,9 @@ func TestDrawnProfileIsNotSaved(t *testing.T) {
 
 // The seeds of one profile say nothing about the rate of a failure in all seeds.
 func TestSelectedProfileMeasuresNoRate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const name = "fails after a pause"
 	dir := t.TempDir()
 	child.RunIn(t, dir, name, []string{"DST_SHRINK=1m"}, "-dst.profile=delays", "-dst.seeds=30").Has(t, "a host was paused")

@@ -202,6 +202,9 @@ func checkReplay(t *testing.T, name, failure string) {
 }
 
 func TestSequenceIsSaved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	checkReplay(t, "split brain", "the replicas have split")
 	child.RunEnv(t, "split brain", []string{"FIXED=1"}, "-dst.check").Passes(t)
 }

@@ -159,6 +159,9 @@ func TestGetters(t *testing.T) {
 }
 
 func TestQuiet(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	// storm returns a test in which an operation makes a node begin something, without any fault.
 	storm := func(spec cluster.Spec[*replica], begin func(*replica)) func(*dst.World) {
 		spec.Chaos.Kinds = dst.Stalls

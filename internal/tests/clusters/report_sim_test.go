@@ -32,6 +32,9 @@ func init() {
 }
 
 func TestReportHasReplay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "lost entry", nil, "-dst.shrink=1m").Has(t, "durability violated").HasNot(t, "w.Chaos", "w.At(")
 	file := regexp.MustCompile(`report: (\S+)\n +page: `).FindStringSubmatch(r.Out)
@@ -55,6 +58,9 @@ func TestReportHasReplay(t *testing.T) {
 }
 
 func TestLostDataIsAvoided(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	r := child.RunIn(t, dir, "lost entry", nil, "-dst.shrink=1m").Has(t)

@@ -68,6 +68,9 @@ func init() {
 }
 
 func TestSameRunEverywhere(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts programs many times")
+	}
 	program := "PROGRAM=" + buildABI(t)
 	fingerprints := func(env ...string) []string {
 		out := child.RunEnv(t, "workload", append(env, program), "-dst.v=2", "-dst.workers=0").Passes(t).Says(t, "rdrand=0").Out

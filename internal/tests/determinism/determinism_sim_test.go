@@ -209,8 +209,14 @@ func mixedWorkload(w *dst.World, j *journal) {
 
 // TestMixed and TestGarbage run a workload for the seeds asked for. With DST_TEST_OUT
 // they write a line a seed to that file, for TestDeterminism.
-func TestMixed(t *testing.T)   { testWorkload(t, mixedWorkload) }
-func TestGarbage(t *testing.T) { testWorkload(t, garbageWorkload, dst.CollectGarbage()) }
+func TestMixed(t *testing.T) { testWorkload(t, mixedWorkload) }
+
+func TestGarbage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("collects garbage many times")
+	}
+	testWorkload(t, garbageWorkload, dst.CollectGarbage())
+}
 
 func testWorkload(t *testing.T, workload func(*dst.World, *journal), opts ...dst.Option) {
 	var out strings.Builder

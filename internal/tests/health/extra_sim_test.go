@@ -363,6 +363,9 @@ func loseEffectWithoutExits(w *dst.World, exits int64) {
 }
 
 func TestFailureInControlRunCounts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for name, test := range map[string]restarted{
 		"panic":                          {faults: crashesOfChaos, serve: panicWithoutExits, finish: checkExits},
 		"panic without a scripted fault": {faults: scriptedCrash, serve: panicWithoutExits, finish: checkNothing},

@@ -67,6 +67,9 @@ func wantClauses(t *testing.T, out string, clauses []string) {
 }
 
 func TestDiagnosis(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

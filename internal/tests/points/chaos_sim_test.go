@@ -100,6 +100,9 @@ func exchange(read func(net.Conn, *bufio.Reader)) error {
 }
 
 func TestHangupInsideMessage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const seeds = 200
 	for kinds, want := range map[dst.Kinds]bool{dst.DefaultKinds: true, dst.DefaultKinds &^ dst.Hangups: false} {
 		hits := share(t, seeds, func(w *dst.World) (cut bool) {

@@ -127,6 +127,9 @@ func TestUnrelatedCrashLoopIsNotBlamed(t *testing.T) {
 
 // The dependents' messages differ in a host's name, so they share a line of the table.
 func TestAdvisedPatternCoversAllExitsOfAChain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	out := child.RunIn(t, t.TempDir(), "loop chain", nil, "-dst.seeds=2", "-dst.shrink=5m").Out
 	flag := regexp.MustCompile(`'(-dst.known=[^']+)'`).FindStringSubmatch(out)
 	if flag == nil {

@@ -277,6 +277,9 @@ func rowsOf(t *testing.T, r child.Result, want int) string {
 }
 
 func TestRowIsSplitByFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "one message", nil, diagnosed).Has(t, "by their message alone")
 	rowsOf(t, r, 2)
@@ -309,6 +312,9 @@ func TestRowsAreJoinedByCause(t *testing.T) {
 }
 
 func TestRowNamesItsSavedFailure(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	child.RunIn(t, dir, "three checks", nil, diagnosed, "-dst.seed=1").Has(t)
@@ -326,6 +332,9 @@ func TestEachCauseIsDiagnosed(t *testing.T) {
 
 // The second failure is a consequence of the first. The third needs a further fault.
 func TestLaterFailuresAreDiagnosed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "consequence", nil, diagnosed).Has(t)
 	rowsOf(t, r, 2)
@@ -333,6 +342,9 @@ func TestLaterFailuresAreDiagnosed(t *testing.T) {
 }
 
 func TestBugWithoutFaultsDoesNotEndMinimization(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	env := []string{"MESSAGE=the epoch went back"}
@@ -346,6 +358,9 @@ func TestBugWithoutFaultsDoesNotEndMinimization(t *testing.T) {
 }
 
 func TestCauseIsSetAside(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	child.RunIn(t, dir, "one message", nil, diagnosed).Has(t, "set aside: '-dst.avoid=disk-error at /index'", "set aside: -dst.avoid=crash")
@@ -358,6 +373,9 @@ func TestCauseIsSetAside(t *testing.T) {
 }
 
 func TestFaultThatOnlyShiftsIsNoCause(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	for seed := 1; seed <= 10; seed++ {
 		r := child.RunIn(t, t.TempDir(), "shifted", nil, diagnosed, fmt.Sprint("-dst.seed=", seed))
@@ -367,12 +385,18 @@ func TestFaultThatOnlyShiftsIsNoCause(t *testing.T) {
 }
 
 func TestCauseHasSecondCrash(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "two crashes", nil, diagnosed).Has(t)
 	matches(t, r, `requires crash; lost-data at /users$`)
 }
 
 func TestNeededCrashesAreNoShifters(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	child.RunIn(t, t.TempDir(), "four crashes", nil, diagnosed).Has(t, "crashed at another point").HasNot(t, "set the timing")
 }
@@ -411,6 +435,9 @@ func TestFailedWaitShowsLastProgress(t *testing.T) {
 }
 
 func TestBudgetEndsSweep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	child.Run(t, "quick", "-dst.budget=200ms").Passes(t).HasNot(t, "remaining seeds", "stopped")
 	child.Run(t, "quick", "-dst.budget=1h", "-dst.seeds=20").Passes(t).Says(t, "20 of 20 seeds passed")

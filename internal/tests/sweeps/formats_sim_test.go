@@ -54,6 +54,9 @@ func firstLines(text string, n int) string {
 }
 
 func TestSavedFailureFormats(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	t.Parallel()
 	old, current := oldProject(t, "lose"), newProject(t, "lose")
 	current.run("-dst.seeds=500").Has(t)

@@ -144,6 +144,9 @@ func TestDeadlockHasOneRow(t *testing.T) {
 }
 
 func TestFaultsOfOneRequestShareRow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "one unsafe retry", nil, diagnosed).Has(t, ", or ").HasNot(t, "without faults")
 	rowsOf(t, r, 1)

@@ -154,6 +154,9 @@ func TestRetryWithoutBackoffGetsANotice(t *testing.T) {
 }
 
 func TestBusyNetworkIsNoRetry(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	t.Parallel()
 	for _, name := range []string{"retry-backoff", "backoff-503", "closed-loop", "catch-up", "interrupted-work", "many-retries"} {
 		child.Run(t, name).Passes(t).HasNot(t, "[busy-test]")

@@ -15,6 +15,9 @@ import (
 // TestCheck checks the packages in testdata/*.txtar, which form one module with stand-ins for its
 // dependencies. Each line with a comment "// want PATTERN" needs a finding, and no other has one.
 func TestCheck(t *testing.T) {
+	if testing.Short() {
+		t.Skip("type-checks packages of the standard library")
+	}
 	dir := t.TempDir()
 	wanted := map[string]*regexp.Regexp{}
 	var selected []string
