@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,6 +26,7 @@ import (
 type workload struct {
 	dir, test string
 	seeds     int    // in each round
+	skipped   int    // seeds before the first round
 	unit      string // of work, if that is not a seed; the test then has the flag -units
 	portable  bool   // the baseline gets a copy of the working tree's directory
 	service   bool   // it tests a real service, so its seeds may fail, and are profiled
@@ -64,8 +64,8 @@ type usage struct {
 	units   int   // of a workload's work
 
 	// These are set for a service.
-	fingerprints []uint64 // in the order of the seeds
-	profile      string   // the path of a CPU profile, unless there were workers
+	fingerprints map[uint64]uint64 // by seed
+	profile      string            // the path of a CPU profile, unless there were workers
 }
 
 // speed returns the units of work per CPU second.
@@ -173,7 +173,7 @@ func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 }
 
 // fingerprintsIn returns those of the seeds with a result in a file of -dst.json, and removes the file.
-func fingerprintsIn(path string) (list []uint64) {
+func fingerprintsIn(path string) map[uint64]uint64 {
 	content, _ := os.ReadFile(path)
 	_ = os.Remove(path)
 	bySeed := map[uint64]uint64{}
@@ -183,8 +183,5 @@ func fingerprintsIn(path string) (list []uint64) {
 			bySeed[entry.Ended.Seed] = entry.Ended.Fingerprint
 		}
 	}
-	for _, seed := range slices.Sorted(maps.Keys(bySeed)) {
-		list = append(list, bySeed[seed])
-	}
-	return list
+	return bySeed
 }

@@ -34,13 +34,15 @@ var (
 	raft      = workload{dir: "examples/raft", test: "TestLinearizable", seeds: 20, service: true, checks: "sim_test.go"}
 	serf      = workload{dir: "examples/serf", test: "TestTags", seeds: 20, service: true, checks: "serf_test.go"}
 	turn      = workload{dir: "benchmarks/speed/testdata/turn", test: "TestTURN", seeds: 100, service: true, portable: true}
-	stan      = workload{dir: "benchmarks/causes/testdata/stan", test: "TestStan", seeds: 20, service: true}
 	olric     = workload{dir: "benchmarks/causes/testdata/olric", test: "TestFaults", seeds: 40, service: true}
 	chaos     = workload{dir: "examples/databases/cost", test: "TestChaos", seeds: 20, unit: "boots", portable: true}
 	queries   = workload{dir: "examples/databases/cost", test: "TestQueries", seeds: 3, unit: "queries", portable: true}
 	idle      = workload{dir: "examples/databases/cost", test: "TestIdle", seeds: 10, unit: "idle minutes", portable: true}
 	boots     = workload{dir: "testdata/speed", test: "TestBoots", seeds: 300}
 	restarts  = workload{dir: "testdata/speed", test: "TestRestarts"}
+
+	// Now and then a seed exceeds the memory limit, which ends its sweep. The first rounds of these have none.
+	stan = workload{dir: "benchmarks/causes/testdata/stan", test: "TestStan", seeds: 20, skipped: 1000, service: true}
 )
 
 // A measurement is one line of the output.

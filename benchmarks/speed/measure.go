@@ -28,6 +28,7 @@ func (l *lab) compare(binaries [2]string, w workload) (comparison, error) {
 	}
 	c := make(comparison, *roundsFlag)
 	for round := range c {
+		first := w.skipped + round*w.seeds + 1
 		var (
 			sides sync.WaitGroup
 			errs  [2]error
@@ -35,7 +36,7 @@ func (l *lab) compare(binaries [2]string, w workload) (comparison, error) {
 		for side, binary := range binaries {
 			sides.Go(func() {
 				if errs[side] = pin(); errs[side] == nil {
-					c[round][side], errs[side] = l.sweep(binary, w, round*w.seeds+1, (round+1)*w.seeds)
+					c[round][side], errs[side] = l.sweep(binary, w, first, first+w.seeds-1)
 				}
 			})
 		}
@@ -68,9 +69,9 @@ func (c comparison) describe(unit, first, second string) string {
 func (c comparison) describeFingerprints() string {
 	equal, all := 0, 0
 	for _, round := range c {
-		for i, fingerprint := range round[0].fingerprints {
+		for seed, fingerprint := range round[0].fingerprints {
 			all++
-			if fingerprint == round[1].fingerprints[i] {
+			if fingerprint == round[1].fingerprints[seed] {
 				equal++
 			}
 		}
