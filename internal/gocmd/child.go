@@ -23,6 +23,7 @@ func runTests(argv []string, vars []variable, stderr io.Writer, watch *Watch) er
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
 	env := environ(append(vars, variable{rerun.Notices, f.Name()}))
+	env = WithRareCollections(env)
 	stopRelay := startRelay(f.Name(), stderr)
 	var status error
 	if watch != nil {

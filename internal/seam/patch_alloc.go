@@ -8,6 +8,7 @@ func allocPatches() []Patch {
 		// heap, most runs need no other collection.
 		{File: "runtime/mgcpacer.go", Edits: []Edit{
 			{Find: "(1-goexperiment.HeapMinimum512KiBInt)*(4<<20)", Replace: "(1-goexperiment.HeapMinimum512KiBInt)*(256<<20)"},
+			{In: "func readGOGC(", Find: "\tp := gogetenv(", Replace: "\tdstDropGoCommandsGOGC()\n$0"},
 		}},
 		{File: "runtime/mem_linux.go", Edits: []Edit{
 			{In: "func sysMapOS(", Find: "\tif debug.disablethp != 0 {\n", Replace: "\tdstMapped(v, n)\n$0"},

@@ -186,7 +186,7 @@ func (b *builder) compile(s source, paths []string) (graph, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.env = withRareCollections(c.env)
+	c.env = gocmd.WithRareCollections(c.env)
 	g, err := c.list(paths, "-deps", "-export")
 	for _, path := range covered {
 		if p := g[path]; p != nil {

@@ -99,17 +99,6 @@ func (b *builder) testProfile(calls []Call) string {
 	return "off"
 }
 
-// withRareCollections returns an environment in which the go command needs a fifth less time, unless
-// the user has chosen a setting. The sign tells the patched compiler to ignore it, since a large
-// package needs much memory already.
-func withRareCollections(env []string) []string {
-	chosen := slices.ContainsFunc(env, func(entry string) bool { return strings.HasPrefix(entry, "GOGC=") })
-	if chosen {
-		return env
-	}
-	return append(slices.Clip(env), "GOGC=+400")
-}
-
 // run runs the command without the build flags.
 func (c *goCommand) run(args ...string) ([]byte, error) {
 	cmd := exec.Command(c.path, args...)
