@@ -241,8 +241,9 @@ type Resources struct {
 //
 // The environment variable DST_LIMITS takes precedence, as in DST_LIMITS=memory=8GiB,steps=off.
 //
-// Limits never change a run that stays within them. Memory is sampled in real time, so a seed
-// close to that limit may pass or fail; the other verdicts follow from the seed.
+// Limits never change a run that stays within them. Memory is measured for the whole process, so a
+// seed that exceeds that limit by less than a quarter, or by less than 64 MiB, may pass or fail. The
+// other verdicts follow from the seed.
 func LimitResources(r Resources) Option {
 	return func(c *config) {
 		c.resources = c.resources.With(limit.Set{

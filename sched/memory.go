@@ -73,6 +73,18 @@ func (w *World) awaitMemoryCheck() {
 	}
 }
 
+// checkGrowth is called in kernel context while a program allocates. Each wait for the watchdog takes up
+// to a tick, so a program with a low limit may first allocate about as much as it can in that time.
+//
+//go:norace
+func (w *World) checkGrowth() {
+	const unchecked = 32 << 20
+	gauge := w.watchdog.memory // a reading changes it
+	if gauge.growth(w) > gauge.reachable+unchecked {
+		w.awaitMemoryCheck()
+	}
+}
+
 // largestAllocator estimates from the heap profile which machine holds the most memory, and where
 // it was allocated.
 func (w *World) largestAllocator() (*Machine, string) {

@@ -48,7 +48,7 @@ func (w *World) LimitResources(s limit.Set) {
 	w.limits = s
 	w.rt.maxSteps, w.rt.maxLive = uint64(s[limit.Steps]), s[limit.Goroutines]+1 // and the engine
 	w.rt.maxObject = s[limit.Memory]
-	w.rt.checkMemory = w.awaitMemoryCheck
+	w.rt.checkMemory = w.checkGrowth
 }
 
 // ResourceLimit returns the limit on r.

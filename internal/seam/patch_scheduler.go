@@ -49,8 +49,9 @@ func schedulerPatches() []Patch {
 		// for its own purposes, depends on the machine: the token stays.
 		{File: "runtime/mgc.go", Edits: []Edit{
 			{In: "func gcStart(", Find: "\tif gp := getg(); gp.bubble != nil {\n",
-				Replace: "\tif gp := getg(); gp.dst.world != nil {\n\t\tdstBeforeCollection()\n\t\tgp.dst.rt++\n\t\tdefer func() {\n\t\t\tgp.dst.rt--\n\t\t}()\n\t}\n$0"},
+				Replace: "\tif gp := getg(); gp.dst.world != nil {\n\t\tgp.dst.rt++\n\t\tdefer func() {\n\t\t\tgp.dst.rt--\n\t\t}()\n\t}\n$0"},
 			{Find: "\t\tGosched()\n", Replace: "\t\tdstKeepGosched()\n", Count: 4},
+			{In: "func (t gcTrigger) test(", Find: "\tif !memstats.enablegc", Replace: "\tif t.kind == gcTriggerHeap {\n\t\tdstHeapGrew()\n\t}\n$0"},
 		}},
 		{File: "runtime/mgcmark.go", Edits: []Edit{
 			{In: "func gcAssistAlloc(", Find: "\tif gp := getg(); gp.bubble != nil {\n",

@@ -79,7 +79,7 @@ func init() {
 		dst.Run(t, func(w *dst.World) {
 			w.Host("a").Do(func() {
 				buffers := make([][]byte, w.Seed())
-				for i := range 600 {
+				for i := range 96 {
 					buffers[i%len(buffers)] = make([]byte, 1<<20)
 				}
 				runtime.KeepAlive(buffers)
@@ -151,11 +151,12 @@ func TestMemoryIsCheckedAtTheEnd(t *testing.T) {
 	child.RunEnv(t, "buffers", append(env, "GOGC=off"), "-dst.seed=1").Passes(t)
 }
 
-// The host drops its memory within milliseconds. The seed is the number of MiB that it holds at once.
+// The host drops its memory within milliseconds, and before the heap is large enough for a collection.
+// The seed is the number of MiB that it holds at once.
 func TestBriefPeakOfMemory(t *testing.T) {
-	env := []string{"DST_LIMITS=memory=64MiB"}
+	env := []string{"DST_LIMITS=memory=16MiB"}
 	for range 3 {
-		child.RunEnv(t, "peak", env, "-dst.seed=600").Has(t, "exceeded the memory limit")
+		child.RunEnv(t, "peak", env, "-dst.seed=96").Has(t, "exceeded the memory limit")
 	}
 	child.RunEnv(t, "peak", env, "-dst.seed=8").Passes(t)
 }
