@@ -120,9 +120,10 @@ type rtObject struct {
 func (w *World) oversizedError() *ResourceError {
 	o := &w.rt.oversized
 	m := w.machines[o.machine]
+	mebibytes := o.size >> 20
 	return &ResourceError{
-		resource: limit.Memory, max: w.limits[limit.Memory], user: m,
-		detail: fmt.Sprintf("it allocated one object of %d MiB at\n%s", o.size>>20, formatStack(o.pc[:])),
+		resource: limit.Memory, max: w.limits[limit.Memory], needed: mebibytes << 20, user: m,
+		detail: fmt.Sprintf("it allocated one object of %d MiB at\n%s", mebibytes, formatStack(o.pc[:])),
 		excess: &hook.Excess{Samples: []hook.Sample{{Host: m.name, Stack: trimStack(o.pc[:])}}},
 	}
 }

@@ -15,6 +15,7 @@ import (
 type ResourceError struct {
 	resource limit.Resource
 	max      int64
+	needed   int64    // an amount above max that the run is known to need, or 0
 	user     *Machine // that used the most, or nil if unknown
 	detail   string
 	excess   *hook.Excess // a pointer, so that the type is comparable
@@ -38,8 +39,9 @@ func (e *ResourceError) Error() string {
 			who = "the test body"
 		}
 	}
+	advised := 2 * max(e.max, e.needed)
 	return fmt.Sprintf("%s exceeded the %v limit of %s (%s); if that is intended, raise it with %s=%v=%s or dst.LimitResources(dst.Resources{%s: ...})\n%s",
-		who, r, r.Format(e.max), resourceMeanings[r], limit.Variable, r, r.Format(2*e.max), r.Field(), e.detail)
+		who, r, r.Format(e.max), resourceMeanings[r], limit.Variable, r, r.Format(advised), r.Field(), e.detail)
 }
 
 // LimitResources sets the limits of a world that has not begun; by default there are none.
@@ -76,7 +78,7 @@ func (m *Machine) exceeds(r limit.Resource) {
 		var pc [stackDepth]uintptr
 		runtime.Callers(3, pc[:])
 		excess := &hook.Excess{Samples: []hook.Sample{{Host: m.name, Stack: trimStack(pc[:])}}}
-		m.w.exceed(&ResourceError{r, m.w.limits[r], m, formatStack(pc[:]), excess})
+		m.w.exceed(&ResourceError{resource: r, max: m.w.limits[r], user: m, detail: formatStack(pc[:]), excess: excess})
 	}
 }
 

@@ -161,6 +161,11 @@ func TestBriefPeakOfMemory(t *testing.T) {
 	child.RunEnv(t, "peak", env, "-dst.seed=8").Passes(t)
 }
 
+func TestAdvisedLimitHoldsTheObject(t *testing.T) {
+	child.RunEnv(t, "buffers", []string{"DST_LIMITS=memory=1MiB"}, "-dst.seed=1").
+		Has(t, "one object of 8 MiB", "DST_LIMITS=memory=16MiB")
+}
+
 // One worker prints its failure while the other uses up the budget. On a busy machine, it may not get to.
 func TestAnnouncedFailureOutlastsBudget(t *testing.T) {
 	r := child.Run(t, "failure behind slow seed", "-dst.budget=200ms", "-dst.workers=2")
