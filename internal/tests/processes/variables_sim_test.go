@@ -18,6 +18,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -194,17 +195,17 @@ func TestStackHasNoRealGoroutineNumbers(t *testing.T) {
 			}
 		}
 		check()
-		boots := 0
+		var boots atomic.Int32
 		w.Host("a", func() error {
 			check()
-			if boots++; boots == 1 {
+			if boots.Add(1) == 1 {
 				return nil
 			}
 			select {}
 		}).RestartPolicy(dst.RestartAlways)
 		time.Sleep(time.Minute)
-		if boots != 2 {
-			w.Failf("the host has booted %d times, want 2", boots)
+		if n := boots.Load(); n != 2 {
+			w.Failf("the host has booted %d times, want 2", n)
 		}
 	})
 }
