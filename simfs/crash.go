@@ -67,6 +67,7 @@ func (d *Disk) SyncAll() {
 	for _, n := range d.all() {
 		n.synSeq = d.seq()
 	}
+	d.sweepDeleted()
 }
 
 // PowerOff is called when the power fails, before the processes are destroyed. From then on,

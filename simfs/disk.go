@@ -47,6 +47,7 @@ type Disk struct {
 	fallbacks uint64 // the number given last to an inode of the hook Fallback
 
 	freeNumbers []uint64 // of deleted inodes, sorted
+	deleted     deletedFiles
 
 	inMemory  bool // see MountMemory
 	off       bool // the power is gone

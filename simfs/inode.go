@@ -258,4 +258,7 @@ func (n *Inode) free() {
 		d.live--
 	}
 	n.selfEvent(EventDeleteSelf)
+	if n.kind == Regular {
+		n.disk.noteDeleted(n)
+	}
 }

@@ -133,6 +133,7 @@ func (n *Inode) Sync(dataOnly bool) syscall.Errno {
 	}
 	n.sync(dataOnly)
 	n.tell(DiskEvent{What: Synced})
+	n.disk.sweepDeleted()
 	return 0
 }
 

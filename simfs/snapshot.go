@@ -112,6 +112,7 @@ func (d *Disk) clone() *Disk {
 	d.dirtyFiles() // takes over what processes wrote through mappings
 	c := *d
 	c.freeNumbers = nil
+	c.deleted = deletedFiles{}
 	c.given = nil
 	c.arena, c.arenaSize = nil, 0
 	c.system, c.postponed = slices.Clip(d.system), slices.Clip(d.postponed)

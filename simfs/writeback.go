@@ -38,14 +38,19 @@ func (d *Disk) age(when int64) time.Duration { return time.Duration(d.world.Now(
 
 // expire makes durable every change that the kernel would have written by now.
 func (d *Disk) expire() {
-	if d.model != Ordered {
-		return
-	}
-	old := sort.Search(len(d.journal), func(i int) bool { return d.age(d.journal[i].when) < d.metadataAge })
-	d.commit(d.committed + uint64(old))
+	d.expireJournal(d.world.Now())
 	for _, n := range d.dirty {
 		n.expire()
 	}
+}
+
+// expireJournal commits the journal's records that are old at the given time.
+func (d *Disk) expireJournal(now int64) {
+	if d.model != Ordered {
+		return
+	}
+	old := sort.Search(len(d.journal), func(i int) bool { return time.Duration(now-d.journal[i].when) < d.metadataAge })
+	d.commit(d.committed + uint64(old))
 }
 
 // expire writes back the file's old operations.
