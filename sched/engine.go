@@ -31,7 +31,7 @@ func (w *World) Run(main func()) error {
 	w.rt.schedule.script = w.script
 	sampleSparsely(w.limits[limit.Memory])
 	releaseMemory()
-	collectBetweenRuns()
+	collectBetweenRuns(w.limits[limit.Memory])
 	w.watchdog.start(w) // before rtBegin: it starts a goroutine that must not belong to the world
 	rtBegin(w.rt, w.base().rt)
 	rtEnter()

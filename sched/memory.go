@@ -11,6 +11,10 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
+// memoryError is the fraction of the limit that each of two errors of a measurement may reach: the
+// garbage of earlier runs in the gauge's base, and the growth between two collections.
+const memoryError = 8
+
 // A memoryGauge measures by how much the test process has grown since a world began. It belongs
 // to the watchdog. Hosts cannot observe garbage collections, so measuring does not change a run.
 type memoryGauge struct {
@@ -38,7 +42,7 @@ func (g *memoryGauge) growth(w *World) int64 {
 func (g *memoryGauge) isDue(w *World) bool {
 	most := w.limits[limit.Memory]
 	// The margin keeps a run just below the limit from collecting all the time.
-	return g.growth(w) > max(most, g.reachable+most/4)
+	return g.growth(w) > max(most, g.reachable+most/memoryError)
 }
 
 // check ends the run if its reachable memory is above the limit.
@@ -73,8 +77,9 @@ func (w *World) awaitMemoryCheck() {
 	}
 }
 
-// checkGrowth is called in kernel context while a program allocates. Each wait for the watchdog takes up
-// to a tick, so a program with a low limit may first allocate about as much as it can in that time.
+// checkGrowth is called in kernel context when a program allocates or a goroutine ends. Each wait for
+// the watchdog takes up to a tick, so a program with a low limit may first allocate about as much as it
+// can in that time.
 //
 //go:norace
 func (w *World) checkGrowth() {
@@ -166,9 +171,11 @@ var retained atomic.Int64
 
 // collectBetweenRuns frees the memory of earlier runs once there is enough of it. A collection is
 // cheap now, since no process is reachable.
-func collectBetweenRuns() {
+func collectBetweenRuns(memoryLimit int64) {
 	heap, _ := rtHeap(0)
-	if base := retained.Load(); heap-base > max(minGarbage, base) {
+	base := retained.Load()
+	tolerated := max(minGarbage, min(base, memoryLimit/memoryError))
+	if heap-base > tolerated {
 		rtCollectLazily()
 		heap, _ = rtHeap(0)
 		retained.Store(heap)

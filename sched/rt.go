@@ -47,7 +47,7 @@ type rtWorld struct {
 	maxObject int64    // if not 0, a larger allocation ends the run
 	oversized rtObject // the first one, or zero
 
-	checkMemory func() // called in kernel context when a program enlarges a heap that exceeds maxObject
+	checkMemory func() // called in kernel context while the heap and the stacks exceed maxObject
 
 	formerNumbers bool // draws and the order of maps are those that old saved failures need
 	bodyHasTimers bool // the test's body has set a timer

@@ -28,7 +28,7 @@ func schedulerPatches() []Patch {
 			// … and one that ends.
 			{In: "func goexit0(", Find: "\tgdestroy(gp)\n\tschedule()\n",
 				Replace: "\tdstw := dstExiting(gp)\n\tgdestroy(gp)\n\tif dstw != nil {\n\t\tdstNext(dstw)\n\t}\n\tschedule()\n"},
-			{In: "func goexit1()", Find: "\tif raceenabled {\n", Replace: "$0\t\tdstRaceExit(getg())\n"},
+			{In: "func goexit1()", Find: "\tif raceenabled {\n", Replace: "\tdstCheckMemory()\n$0\t\tdstRaceExit(getg())\n"},
 			// A world has no system goroutines, and asking for one searches the table of functions.
 			{In: "func gdestroy(", Find: "isSystemGoroutine(gp, false)", Replace: "gp.dst.world == nil && $0"},
 			{In: "func gdestroy(", Find: "\tgp.bubble = nil\n", Replace: "$0\tdstGone(gp)\n"},
@@ -51,7 +51,7 @@ func schedulerPatches() []Patch {
 			{In: "func gcStart(", Find: "\tif gp := getg(); gp.bubble != nil {\n",
 				Replace: "\tif gp := getg(); gp.dst.world != nil {\n\t\tgp.dst.rt++\n\t\tdefer func() {\n\t\t\tgp.dst.rt--\n\t\t}()\n\t}\n$0"},
 			{Find: "\t\tGosched()\n", Replace: "\t\tdstKeepGosched()\n", Count: 4},
-			{In: "func (t gcTrigger) test(", Find: "\tif !memstats.enablegc", Replace: "\tif t.kind == gcTriggerHeap {\n\t\tdstHeapGrew()\n\t}\n$0"},
+			{In: "func (t gcTrigger) test(", Find: "\tif !memstats.enablegc", Replace: "\tif t.kind == gcTriggerHeap {\n\t\tdstCheckMemory()\n\t}\n$0"},
 		}},
 		{File: "runtime/mgcmark.go", Edits: []Edit{
 			{In: "func gcAssistAlloc(", Find: "\tif gp := getg(); gp.bubble != nil {\n",
