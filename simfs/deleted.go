@@ -16,7 +16,7 @@ const sweepWeight = 256
 // add lists a file. Its weight is about the number of pages that it takes.
 func (list *deletedFiles) add(n *Inode) {
 	list.files = append(list.files, n)
-	list.weight += 1 + len(n.data.pages) + len(n.log)
+	list.weight += 1 + max(len(n.data.pages), len(n.synced.pages)) + len(n.log)
 }
 
 // noteDeleted is called when a regular file has lost its last name and descriptor.
@@ -67,22 +67,31 @@ func (d *Disk) sweepDeleted() {
 // markRestorable begins a walk, and marks the inodes that a power loss could give a name.
 func (d *Disk) markRestorable() {
 	d.walks++
-	for i := range d.journal {
-		r := &d.journal[i]
-		seq := d.committed + uint64(i)
-		if !d.mayLose(seq, r.dir) && !d.mayLose(seq, r.dir2) {
-			continue
-		}
-		r.node.mark = d.walks
-		if r.old != nil {
-			r.old.mark = d.walks
+	for again := true; again; {
+		again = false
+		for i := range d.journal {
+			r := &d.journal[i]
+			seq := d.committed + uint64(i)
+			if !d.mayLose(seq, r.dir) && !d.mayLose(seq, r.dir2) {
+				continue
+			}
+			for _, n := range [...]*Inode{r.node, r.old} {
+				if n != nil && n.mark != d.walks {
+					n.mark = d.walks
+					again = again || n.IsDir() // its files may come back with it
+				}
+			}
 		}
 	}
 }
 
-// mayLose reports whether a power loss can undo what a record of the journal did to dir, which may be nil.
+// mayLose reports whether a power loss can visibly undo what a record of the journal did to dir,
+// which may be nil. A removed directory counts only if it is marked as restorable.
 func (d *Disk) mayLose(seq uint64, dir *Inode) bool {
-	if dir == nil {
+	switch {
+	case dir == nil:
+		return false
+	case !dir.Linked() && dir.mark != d.walks:
 		return false
 	}
 	return d.model != Any || seq >= dir.synSeq

@@ -86,3 +86,42 @@ func TestRestoredFileIsNotSwept(t *testing.T) {
 		t.Errorf("the medium has %q as the file's first byte, want 'n'", synced.byteAt(0))
 	}
 }
+
+func TestTruncatedFileIsReleased(t *testing.T) {
+	d := agedDisk(t)
+	writeText(t, d, tempFile, strings.Repeat("x", 1<<20), 0)
+	n := must(t, d, tempFile)
+	ok(t, n.Sync(false))
+	page := weak.Make(&n.Page(0)[0])
+	ok(t, n.Truncate(0))
+	ok(t, d.Unlink(d.root, tempFile))
+	wait(d, 10*time.Second)
+	runtime.GC()
+	if page.Value() != nil {
+		t.Error("the disk holds what the file had before it was truncated")
+	}
+	runtime.KeepAlive(d)
+}
+
+// The removal of the file is never synced, so the file can come back if its directory can.
+func TestFileOfRemovedDirectoryUnderAny(t *testing.T) {
+	for _, durable := range []bool{true, false} {
+		d := agedDisk(t)
+		d.SetModel(Any)
+		page := removeLargeFile(t, d, true)
+		ok(t, d.Unlink(d.root, agedFile))
+		ok(t, d.Rmdir(d.root, "/var/lib"))
+		synced := "/"
+		if durable {
+			synced = "/var"
+		}
+		dir, errno := d.Lookup(d.root, synced, true)
+		ok(t, errno)
+		ok(t, dir.Sync(false))
+		runtime.GC()
+		if released := page.Value() == nil; released != durable {
+			t.Errorf("after fsync of %s, released is %v, want %v", synced, released, durable)
+		}
+		runtime.KeepAlive(d)
+	}
+}
