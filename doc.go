@@ -59,38 +59,9 @@
 //
 // # Seeds
 //
-// Each seed is a subtest named seed=N. By default, a test runs seeds 1 to 5; see [Seeds]. These
-// flags, which go after the packages, select other seeds and control how they run:
-//
-//	-dst.seed=42        run one seed; hexadecimal after 0x
-//	-dst.seeds=100      run seeds 1 to 100; also 5-900 or 1,7,9
-//	-dst.from=new       count from a seed that no earlier run had, or from a given one
-//	-dst.time=10m       run each test's seeds for this much real time
-//	-dst.budget=10m     spend this CPU time on each test's seeds and diagnoses
-//	-dst.race=25%       spend this share of the budget on a build with the race detector
-//	-dst.workers=4      use this many processes (default: one for each core)
-//	-dst.part=3/8       run the third of eight shards
-//	-dst.stalls         stall goroutines as a busy machine does (see MaxStall)
-//	-dst.schedule=pos   use this scheduling strategy (see Schedule)
-//	-dst.profile=lines  use this profile of World.Chaos (see docs/chaos.md)
-//	-dst.shrink=1m      limit the diagnosis of each test's failures; 0 disables it
-//	-dst.known=REGEXP   set aside the seeds whose failures all match (see KnownFailure)
-//	-dst.avoid=FAULTS   leave out the faults that a known bug requires (see Avoid)
-//	-dst.verify         confirm a fix with the saved failures and enough fresh seeds
-//	-dst.mutate         report whether the test detects planted faults
-//	-dst.calibrate      write the calibration file of package autocall
-//	-dst.points         report fault points, errors and, with -cover, unreached code
-//	-dst.notices=LIST   make notices fail or hide them, as in all=fail,shard=hide
-//	-dst.json=FILE      append results to FILE, as JSON lines
-//	-dst.diagnose=GLOB  run no seeds, and diagnose the failures in the results of shards
-//	-dst.check          run each seed twice, and compare the runs (see Twice)
-//	-dst.trace=DIR      write each seed's trace to DIR, or compare it with the trace there
-//	-dst.events=FILE    write each seed's events to FILE
-//	-dst.compare=FILE   print the first difference from the events in FILE
-//	-dst.stop=3.239ms   break into the debugger at this virtual time
-//	-dst.pcap=DIR       write each seed's packets to DIR, for Wireshark and tcpdump
-//	-dst.v              print each seed's fingerprint, steps, virtual time and verdict
-//	-dst.v=2            also print the hosts' output
+// Each seed is a subtest named seed=N. By default, a test runs seeds 1 to 5; see [Seeds]. Flags after
+// the packages select other seeds, as -dst.seed=42 and -dst.budget=10m do. The command dst help test
+// and the page docs/flags.md list all flags.
 //
 // Each flag has an environment variable, such as DST_SEEDS=100 or DST_CHECK=1. Use the variable if
 // some of the tested packages do not import dst. A flag overrides its variable.

@@ -6,6 +6,7 @@
 //	dst hunt [-seeds N] [-time T] [-run REGEXP] [-seed N] [-json] [packages]
 //	dst init [-env KEY=VALUE] [-env-file FILE] [-copy FILE:PATH] [-tags list] [-json] [-n] [package] [-- arguments]
 //	dst requests [flags] FILE
+//	dst report [flags] FILE...
 //	dst points [-html=FILE] [-json] FILE...
 //	dst doctor [-json]
 //	dst clean [-all]
@@ -25,5 +26,5 @@
 // They use a copy of the Go installation that consists of links, with a changed compiler,
 // linker and standard library, and add the build tags dst, dstsim, netgo and osusergo to
 // yours. The first build with a Go version compiles the standard library, which is slow: see
-// docs/measurements.md. docs/reference.md lists the commands and flags.
+// docs/measurements.md. docs/flags.md lists the flags.
 package main

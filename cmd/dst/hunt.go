@@ -20,45 +20,17 @@ import (
 	"github.com/dstkit/dst/internal/hunt"
 )
 
-const huntHelp = `Hunt runs existing tests, unmodified, under many seeds. A seed selects the goroutine schedule, the
+var huntHelp = `Hunt runs existing tests, unmodified, under many seeds. A seed selects the goroutine schedule, the
 random numbers and the start time. Hunt lists the tests that fail under some seeds, each with a
 diagnosis and a command that reproduces the failure. The module need not depend on dst.
 Add a version to download and test another module: dst hunt golang.org/x/sync/...@latest.
 
-	-seeds=100      run each test under this many seeds; also a range or list: 5-900, 1,7,9
-	-from=new       count the seeds from one that no earlier run had, or from a given one
-	-part=3/8       run shard 3 of 8 of the seeds, or with -faults, of the fault points
-	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far.
-	                Without -time and -seeds, a hunt goes on until each test has had 3 seeds
-	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them.
-	                By default it is 50ms, and some seeds try 250ms to find timing-sensitive tests
-	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
-	-env-file=FILE  set the variables of a dotenv file
-	-copy=FILE:PATH put a file or directory at another path on the tests' disk
-	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
-	-faults         look for mishandled errors instead: run each test again for each dial, request,
-	                datagram and file operation of non-test code, which then fails, and report hangs,
-	                leaks, panics and requests that are applied twice
-	-duplicates     with -faults: also report the tests that fail when a datagram arrives twice
-	-fault=12:lost  run only this fault of a finding, and print the test's output and whole stacks
-	-record=FILE    run each test once, and write its HTTP requests to a new file for -requests
-	-requests=FILE  hunt in a web service instead: send it the requests of a .http file, each with a
-	                fault at every SQL statement and concurrently with the others, and compare its rows
-	                and responses with those of clean runs
-	-fail-on=low    with -requests: fail from this priority up: high, medium, low or warning
-	-trial=3:lost:2 run only this trial of a finding, and print whole statements and stacks
-	-seed=42        run only this seed, and print the test's output and the full diagnosis
-	-focus=NAME     with -seed: report only the failure of this test or subtest
-	-shuffle        with -seed: run a package's tests in one process, in that seed's order
-	-v              print every test of every finding, and every line of progress
-	-json           print the result as JSON
-	-sarif=FILE     write a SARIF log for code scanning
-	-junit=FILE     write a JUnit XML report
-	-baseline=FILE  treat the findings in FILE as known, so they do not affect the exit status
-	-accept         add the findings to the baseline
+` + listFlags("-", huntFlags) + `
 
 As in dst test, -seed, -seeds, -from, -part, -time and -stalls can also be written as -dst.seeds=100
 or set as DST_SEEDS=100. After the packages, write -dst.from and -dst.part.
+Without -time and -seeds, a hunt goes on until each test has had 3 seeds. Ctrl-C prints the results
+so far. Without -stalls, some seeds stall for up to 250ms, to find timing-sensitive tests.
 
 If tests lack a server or its tables, hunt provides them, and prints the flags that do the same;
 -with=none turns that off. Tests that use testcontainers-go or dockertest need no flag. In a value of

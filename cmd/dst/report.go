@@ -20,17 +20,10 @@ import (
 	"github.com/dstkit/dst/internal/report/sarif"
 )
 
-const reportHelp = `Each file holds the results of dst test -dst.json=FILE or of dst hunt -json, usually those of one
+var reportHelp = `Each file holds the results of dst test -dst.json=FILE or of dst hunt -json, usually those of one
 shard, or a log with those of -dst.json=-. A seed counts once, however often it ran.
 
-	-html=FILE      write a page, and beside it one for each cause
-	-junit=FILE     write JUnit XML
-	-sarif=FILE     write a SARIF log for code scanning
-	-markdown=FILE  append a summary, as to $GITHUB_STEP_SUMMARY
-	-json=FILE      write the report, for -earlier or for a script
-	-earlier=FILE   mark each cause as new, ongoing, unseen or gone since that report
-	-fail-on=new    with -earlier, let ongoing causes pass
-	-save           add the saved failures in the results to this checkout
+` + listFlags("-", reportFlags) + `
 
 The exit status is 0 if all passed, 1 with a failure, 2 for bad input, and 3 if the sweep is
 incomplete, with or without failures.`
@@ -39,7 +32,7 @@ incomplete, with or without failures.`
 type reportCommand struct {
 	html, junit, sarif, markdown, json string
 	earlier                            string
-	onlyNew                            bool // only new causes fail
+	failOn                             string // "any" or "new"
 	save                               bool
 	files                              []string
 }
@@ -63,8 +56,7 @@ func runReport(args []string, stdout, _ io.Writer) error {
 	return nil
 }
 
-func parseReport(args []string) (*reportCommand, error) {
-	c := new(reportCommand)
+func (c *reportCommand) flags() *flag.FlagSet {
 	flags := flag.NewFlagSet("report", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	flags.StringVar(&c.html, "html", "", "")
@@ -74,11 +66,16 @@ func parseReport(args []string) (*reportCommand, error) {
 	flags.StringVar(&c.json, "json", "", "")
 	flags.StringVar(&c.earlier, "earlier", "", "")
 	flags.BoolVar(&c.save, "save", false, "")
-	failOn := flags.String("fail-on", "any", "")
+	flags.StringVar(&c.failOn, "fail-on", "any", "")
+	return flags
+}
+
+func parseReport(args []string) (*reportCommand, error) {
+	c := new(reportCommand)
+	flags := c.flags()
 	if err := flags.Parse(args); err != nil {
 		return nil, fmt.Errorf("%w; see dst help report", err)
 	}
-	c.onlyNew = *failOn == "new"
 	// A pattern such as *.json also matches the reports.
 	c.files = slices.DeleteFunc(flags.Args(), func(path string) bool { return sameFile(path, c.earlier) || sameFile(path, c.json) })
 	for _, path := range []string{c.html, c.junit, c.sarif, c.markdown, c.json} {
@@ -89,9 +86,9 @@ func parseReport(args []string) (*reportCommand, error) {
 	switch {
 	case len(c.files) == 0 || slices.ContainsFunc(c.files, func(arg string) bool { return strings.HasPrefix(arg, "-") }):
 		return nil, errors.New("expected flags, and then the files that dst test -dst.json=FILE or dst hunt -json wrote")
-	case *failOn != "any" && !c.onlyNew:
-		return nil, fmt.Errorf("expected -fail-on=any or -fail-on=new, found %q", *failOn)
-	case c.onlyNew && c.earlier == "":
+	case c.failOn != "any" && c.failOn != "new":
+		return nil, fmt.Errorf("expected -fail-on=any or -fail-on=new, found %q", c.failOn)
+	case c.failOn == "new" && c.earlier == "":
 		return nil, errors.New("-fail-on=new needs -earlier=FILE, with a report that -json has written")
 	}
 	return c, nil
@@ -143,7 +140,7 @@ func (c *reportCommand) run(stdout io.Writer) (*report.Overview, error) {
 		appendSummary(c.markdown, o))
 }
 
-func (c *reportCommand) fails(r *report.Row) bool { return !c.onlyNew || r.IsNew() }
+func (c *reportCommand) fails(r *report.Row) bool { return c.failOn == "any" || r.IsNew() }
 
 // overview merges the sweeps and the hunts, and applies -earlier. The first run of a job has no such report.
 func (c *reportCommand) overview(results *merge.Results, hunts *hunt.Merged) (*report.Overview, error) {

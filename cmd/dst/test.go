@@ -126,14 +126,19 @@ func undivided(own, after gocmd.Flags) []string {
 	return []string{"shard " + part + " is ignored: only the seeds of -seeds and -time are divided"}
 }
 
-// cutOwnFlags removes -junit, -sarif and the shared flags where they precede a package. Anywhere else
-// they may belong to the test binary.
-func cutOwnFlags(args []string) (flags gocmd.Flags, rest []string) {
+// ownTestFlags returns the flags that dst test reads itself.
+func ownTestFlags() *flag.FlagSet {
 	own := new(flag.FlagSet)
 	defineShared(own)
 	own.String("junit", "", "")
 	own.String("sarif", "", "")
-	line, _ := gocmd.Syntax{Verb: "test", Own: own}.Parse(args) // the caller parses the rest
+	return own
+}
+
+// cutOwnFlags removes -junit, -sarif and the shared flags where they precede a package. Anywhere else
+// they may belong to the test binary.
+func cutOwnFlags(args []string) (flags gocmd.Flags, rest []string) {
+	line, _ := gocmd.Syntax{Verb: "test", Own: ownTestFlags()}.Parse(args) // the caller parses the rest
 	if len(line.Packages()) == 0 {
 		return nil, args
 	}

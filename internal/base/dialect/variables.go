@@ -12,9 +12,6 @@ const prefix = "DST_"
 // Variable returns the environment variable of a setting.
 func Variable(setting string) string { return prefix + strings.ToUpper(setting) }
 
-// TestSettings names the -dst flags of a test binary.
-var TestSettings = append(strings.Fields("known avoid budget race notices workers schedule profile shrink stop trace pcap events compare json v check mutate points verify diagnose calibrate"), Shared...)
-
 var (
 	// general names the variables that both commands honour, and that have no flag.
 	general = strings.Fields("parts limits path cache_size container container_image container_flags newer_go")

@@ -67,37 +67,9 @@ func (o option) Set(text string) error {
 }
 
 func init() {
-	for name, usage := range map[string]string{
-		"seed":      "run only this `seed`",
-		"seeds":     "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
-		"from":      "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
-		"time":      "run seeds for this `duration` in each test, and pass if none fails",
-		"budget":    "spend this `CPU time` on the seeds of each test and on the diagnosis of their failures",
-		"race":      "spend this `share` of -dst.budget, such as 25%, on a build with the race detector",
-		"avoid":     "leave out these `faults`, such as 'disk-error at /data/*.idx'; reports have the text for each cause",
-		"known":     "set aside the seeds whose failures all match this `regexp`",
-		"notices":   "make notices fail their tests, or hide them, by a `list` such as all=fail,shard=hide; dst help notices has the IDs",
-		"part":      "run this `shard` of the requested seeds: 3/8 is the third of eight",
-		"workers":   "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
-		"schedule":  "use this scheduling `strategy` for every seed",
-		"profile":   "use this `profile` of Chaos for every seed",
-		"shrink":    "limit the diagnosis of each test's failures to this `duration`; 0 disables it",
-		"stop":      "stop at a debugger breakpoint at this virtual `time`, such as 3.239ms",
-		"trace":     "save each seed's trace in this `directory`, or compare it with the trace saved there",
-		"pcap":      "write each seed's packets to this `directory`, for Wireshark and tcpdump",
-		"events":    "write each seed's events to this `file`, as JSON lines",
-		"compare":   "print the first difference from the run that -dst.events wrote to this `file`",
-		"json":      "append results to this `file`, as JSON lines; - prints them, for a log",
-		"diagnose":  "run no seeds, and diagnose the failures in the results of shards; `files` is a pattern, or several between colons",
-		"v":         "print a line for each seed; -dst.v=2 also streams the output of hosts",
-		"stalls":    "stall goroutines as a busy machine does; -dst.stalls=200ms sets the bound, and 0 disables all stalls",
-		"check":     "run each seed twice and compare the runs step by step",
-		"mutate":    "report whether the test detects planted faults, such as an fsync that does nothing",
-		"calibrate": "write the calibration file of a workload of package autocall, in place of a sweep",
-		"points":    "report the fault points that the seeds reached, and the faults that hit each",
-		"verify":    "confirm a fix with the saved failures and enough fresh seeds",
-	} {
-		flag.Var(option{name, !strings.Contains(usage, "`")}, "dst."+name, usage+" (or "+dialect.Variable(name)+")")
+	for _, f := range dialect.TestFlags {
+		bare := !strings.Contains(f.Usage, "`")
+		flag.Var(option{f.Name, bare}, "dst."+f.Name, f.Usage+" (or "+dialect.Variable(f.Name)+")")
 	}
 }
 

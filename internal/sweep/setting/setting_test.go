@@ -1,12 +1,8 @@
 package setting
 
 import (
-	"flag"
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/dstkit/dst/internal/base/dialect"
 )
 
 func TestLevels(t *testing.T) {
@@ -32,18 +28,5 @@ func TestInvalid(t *testing.T) {
 			t.Errorf("-dst.%s=%s: got error %v", name, text, err)
 		}
 		clear(flags)
-	}
-}
-
-// The commands warn of variables that the list lacks.
-func TestDialectListsAllFlags(t *testing.T) {
-	var names []string
-	flag.VisitAll(func(f *flag.Flag) {
-		if name, ok := strings.CutPrefix(f.Name, "dst."); ok {
-			names = append(names, name)
-		}
-	})
-	if listed := slices.Sorted(slices.Values(dialect.TestSettings)); !slices.Equal(listed, names) {
-		t.Errorf("dialect.TestSettings has %q, want %q", listed, names)
 	}
 }

@@ -1,7 +1,6 @@
 package manual
 
 import (
-	"flag"
 	"fmt"
 	"io/fs"
 	"net/url"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	_ "github.com/dstkit/dst/internal/sweep/setting" // defines the -dst flags
 	"github.com/dstkit/dst/passes"
 )
 
@@ -122,15 +120,6 @@ func TestReferencesFromCode(t *testing.T) {
 			t.Errorf("analyzer %s has the URL %q: %v", a.Name, a.URL, err)
 		}
 	}
-}
-
-func TestReferenceHasAllFlags(t *testing.T) {
-	page := read(t, "docs/reference.md")
-	flag.VisitAll(func(f *flag.Flag) {
-		if strings.HasPrefix(f.Name, "dst.") && !regexp.MustCompile("`-"+f.Name+"[=`]").MatchString(page) {
-			t.Errorf("docs/reference.md does not list -%s", f.Name)
-		}
-	})
 }
 
 // The Go code on these pages is taken from the examples. The scripts in
