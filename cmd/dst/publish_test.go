@@ -4,7 +4,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/mod/module"
@@ -39,6 +41,24 @@ func publishCmd(ts *testscript.TestScript, neg bool, args []string) {
 
 	ownModuleCache(ts)
 	ts.Setenv("GOPROXY", "file://"+proxy+","+ts.Getenv("GOPROXY"))
+}
+
+// Users download the module's zip, so it leaves out the large fixtures.
+func TestZipHasNoRecordedFixtures(t *testing.T) {
+	const root = "../.."
+	files, err := zip.CheckDir(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Contains(files.Valid, filepath.Join(root, "go.mod")) {
+		t.Fatalf("expected go.mod among the %d files of the zip", len(files.Valid))
+	}
+	for _, dir := range []string{"internal/requests/testdata", "internal/diagnose/testdata"} {
+		inDir := func(file string) bool { return strings.HasPrefix(file, filepath.Join(root, dir)) }
+		if slices.ContainsFunc(files.Valid, inDir) {
+			t.Errorf("the zip has files of %s; a go.mod there keeps them out", dir)
+		}
+	}
 }
 
 // ownModuleCache keeps a script's downloads out of this machine's module cache, where the next run

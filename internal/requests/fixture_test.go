@@ -141,6 +141,9 @@ func (h *Hunt) ranking(labelled labels) string {
 }
 
 func TestFixtures(t *testing.T) {
+	if _, err := os.Stat("testdata"); os.IsNotExist(err) {
+		t.Skip("the module's zip leaves out the fixtures")
+	}
 	paths, _ := filepath.Glob("testdata/*.json.gz")
 	var rankings, got strings.Builder
 	counts := map[Priority]map[label]int{High: {}, Medium: {}, Low: {}, Warning: {}}
