@@ -31,7 +31,7 @@ func readModule(dir string) (*modfile.File, error) {
 }
 
 // prepareModule creates a separate module in dir, if there is none, and adds what a test of t needs.
-// A main package needs nothing, because dst.Main builds it in its own module.
+// A main package needs no requirement, because dst.Main builds it in its own module.
 func prepareModule(dir string, t *target) error {
 	mod, err := readModule(dir)
 	if err == nil && t.entry == nil {
@@ -47,6 +47,11 @@ func prepareModule(dir string, t *target) error {
 	if t.entry != nil {
 		imports = append(imports, t.ImportPath)
 		if err := requireLibrary(mod, dir, t); err != nil {
+			return err
+		}
+	} else if t.Module.Main {
+		// Without this, a test that imports the service's client would get its published version.
+		if err := mod.AddReplace(t.Module.Path, "", relative(dir, t.Module.Dir), ""); err != nil {
 			return err
 		}
 	}
