@@ -123,7 +123,7 @@ func TestReferencesFromCode(t *testing.T) {
 }
 
 // The Go code on these pages is taken from the examples. The scripts in
-// cmd/dst run the commands.
+// cmd/dst run the commands, and the blocks that are whole files.
 func TestExcerpts(t *testing.T) {
 	var sources []string
 	for _, file := range files(t, ".go") {
@@ -137,6 +137,9 @@ func TestExcerpts(t *testing.T) {
 			t.Errorf("%s has no Go code", page)
 		}
 		for _, b := range blocks {
+			if b.File() != "" {
+				continue
+			}
 			if !slices.ContainsFunc(sources, func(s string) bool { return strings.Contains(s, unindent(b.Text)) }) {
 				t.Errorf("%s has code that is in no example:\n%s", page, b.Text)
 			}
