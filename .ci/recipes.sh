@@ -4,8 +4,8 @@
 recipes() (
 	[ "$(id -u)" = 0 ] || fail "recipes: expected root, found user $(id -u)"
 	from_debian slurmctld slurmd slurm-client munge parallel openssh-server rsync iproute2 jq
-	block ci.md yaml 'A GitHub workflow' | "$(from_conda actionlint actionlint)/actionlint" -
-	block shards.md yaml Kubernetes | GOWORK=off go -C internal/tests/manual/testdata/manifest run .
+	"$(from_conda actionlint actionlint)/actionlint" - <examples/ci/github.yml
+	GOWORK=off go -C internal/tests/manual/testdata/manifest run . <examples/ci/job.yaml
 
 	export repo=$PWD seeds=${DST_SEEDS:-96} PATH=$bin:$PATH:/usr/sbin GOWORK=off GOFLAGS=-vet=off
 	unset DST_SEEDS

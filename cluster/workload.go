@@ -9,7 +9,34 @@ import (
 	"github.com/dstkit/dst"
 )
 
-// A Workload is a set of operations for [Cluster.Run], usually with an oracle.
+// A Workload is a set of operations for [Cluster.Run], usually with an oracle. This one checks
+// that each node lists every acknowledged order once:
+//
+//	var orders = cluster.Workload[*shop.Client]{Start: func(_ *dst.World, c *cluster.Cluster[*shop.Client]) cluster.Plan {
+//		model := oracle.NewEffects[string](oracle.ExactlyOnce)
+//		write := func(ctx context.Context, client int, id string) error {
+//			return model.Request(id, func() error {
+//				return c.Call(ctx, client, func(ctx context.Context, s *shop.Client) error { return s.Order(ctx, id) })
+//			})
+//		}
+//		compare := func(ctx context.Context, s *shop.Client) error {
+//			ids, err := s.Orders(ctx)
+//			if err != nil || !c.Healed() { // clients are still adding orders
+//				return err
+//			}
+//			return model.Compare(ids)
+//		}
+//		catchUp := func(nodes []*cluster.Node) func() error {
+//			return func() (err error) {
+//				for _, n := range nodes {
+//					err = errors.Join(err, c.Do(n, compare))
+//				}
+//				return err
+//			}
+//		}
+//		order := func(ctx context.Context, call dst.Call) error { return write(ctx, call.Client, fmt.Sprint(call.ID)) }
+//		return cluster.Plan{Ops: []dst.Op{{Name: "order", Weight: 100, Do: order}}, Write: write, CatchUp: catchUp}
+//	}}
 type Workload[C any] struct {
 	// Start is called once in each run, before the cluster has formed. It creates the workload's
 	// state, so that seeds may share a Workload.

@@ -14,7 +14,7 @@ import (
 	"github.com/dstkit/dst/examples/udpservice/wire"
 )
 
-// This is the README's example and its first command.
+// This is the first command of the README's quick start.
 
 func TestPartitions(t *testing.T) {
 	ctx := context.Background()

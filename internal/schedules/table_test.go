@@ -16,10 +16,10 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-var update = flag.Bool("update", false, "measure the strategies and write the table of docs/measurements.md")
+var update = flag.Bool("update", false, "measure the strategies and write the table of benchmarks/README.md")
 
 const (
-	page       = "../../docs/measurements.md"
+	page       = "../../benchmarks/README.md"
 	begin      = "<!-- table: go test -run Table ./internal/schedules -update -timeout 1h -->\n"
 	end        = "<!-- end of table -->\n"
 	measureOwn = 5000 // seeds

@@ -19,7 +19,7 @@ func TestManualConfigurations(t *testing.T) {
 		t.Skip("runs servers")
 	}
 	const file = "/etc/proxy.conf"
-	manual := child.ReadFile(t, "../../../docs/commands.md")
+	manual := child.ReadFile(t, "../../../examples/proxies/README.md")
 	proxied := func(w *dst.World) bool { return post(w, "http://proxy/", "") == "backend" }
 	for _, c := range []struct {
 		block   string

@@ -1,4 +1,4 @@
-// Package layers checks the module's imports against the table of layers in the manual.
+// Package layers checks the module's imports against the table of layers in CONTRIBUTING.md.
 package layers
 
 import (
@@ -15,7 +15,7 @@ import (
 
 const (
 	module = "github.com/dstkit/dst"
-	page   = "docs/architecture.md"
+	page   = "CONTRIBUTING.md"
 	header = "| layer | packages | may import |\n|---|---|---|\n"
 )
 
