@@ -106,7 +106,7 @@ func (t *Test) Summary() string {
 	}
 	t.describeChecks(&b)
 	for i, p := range o.Ports {
-		if p.Request.Method == "" {
+		if p.Request.Method == "" && !t.endsAtRequests() {
 			b.add("ignored", fmt.Sprintf("%s %v: no request reached the program there", p.Network, p.Addr))
 		}
 		for _, a := range o.Plan.Skip {

@@ -22,6 +22,19 @@ func wantsMore(o *discover.Observation) bool {
 	return o.Exit != nil && o.Exit.Fate != event.Exited || len(o.Dials)+len(o.Lookups)+len(o.Plan.Servers) > 0
 }
 
+// endsAtRequests reports whether the program stays up only as long as it gets no request.
+func (t *Test) endsAtRequests() bool {
+	return len(t.checks) == 0 && t.seen.Exit == nil && t.seen.Fatal != nil
+}
+
+// failedRun returns the run whose output best shows why the test is unfinished.
+func (t *Test) failedRun() *discover.Observation {
+	if t.endsAtRequests() {
+		return t.seen.Fatal
+	}
+	return t.seen
+}
+
 // Unfinished returns nil if the test is complete. Otherwise the error says what init has seen, and
 // what is left to do.
 func (t *Test) Unfinished() error {
@@ -45,6 +58,8 @@ func (t *Test) headline() string {
 		return fmt.Sprintf("%s did not stay up: after %s it %s", name, text.Span(o.Exit.At-o.Boot), text.OneLine(o.Exit.Text))
 	case o.Failure != "":
 		return fmt.Sprintf("the simulation of %s failed: %s", name, o.Failure)
+	case t.endsAtRequests():
+		return name + " ends at each request that init sends, which is probably a bug"
 	case len(o.Ports) > 0:
 		return name + " listens, but no request reached it; if it has stopped reading after an error or two idle minutes, that may be a bug"
 	}
@@ -56,7 +71,7 @@ func (t *Test) problem() string {
 	var b table
 	b.WriteString(t.headline() + "\n" + t.Summary())
 	if len(t.seen.MissingServers()) == 0 { // otherwise it is about the stand-in
-		b.add("output", abridge(slices.DeleteFunc(slices.Clone(t.seen.Output), func(line string) bool { return line == "" }), 5)...)
+		b.add("output", abridge(slices.DeleteFunc(slices.Clone(t.failedRun().Output), func(line string) bool { return line == "" }), 5)...)
 	}
 	b.add("simulator", abridge(t.seen.Notes, 1)...)
 	return b.String()
@@ -69,6 +84,9 @@ func (t *Test) advice() string {
 	}
 	if t.lacksPeers() {
 		return clusterAdvice
+	}
+	if t.endsAtRequests() {
+		return "Send a valid request in the test, or write another test beside it: see docs/core.md."
 	}
 	var b strings.Builder
 	o := t.seen
@@ -127,7 +145,7 @@ func (t *Test) unfinishedComment() string {
 	}
 	lines := []string{"TODO: complete this test. dst init replaces it until it is edited " + noChecksum + ".", "What it saw: " + t.headline()}
 	if len(t.seen.MissingServers()) == 0 {
-		for _, line := range t.seen.LastOutput(3) {
+		for _, line := range t.failedRun().LastOutput(3) {
 			lines = append(lines, "\t"+quote(text.Shorten(line, 200)))
 		}
 	}

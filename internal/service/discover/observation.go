@@ -34,6 +34,8 @@ type Observation struct {
 	Dials   []Dial
 	Lookups []string
 
+	Fatal *Observation // the last run that one of the observer's requests ended, or nil
+
 	Namesake   string            // a missing path with the program's own name, or ""
 	Created    map[string]bool   // by host: the service or its Migration has sent CREATE TABLE
 	NoTable    map[string]bool   // by host: a table was missing, other than while the service started

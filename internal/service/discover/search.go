@@ -185,6 +185,7 @@ func (s *Search) Observe(plan observer.Plan, seed int) (*Observation, error) {
 		if o.Pending == nil || len(s.ended) == maxSkipped {
 			for _, e := range s.ended {
 				o.addNeeds(e)
+				o.Fatal = e
 			}
 			return o, nil
 		}
