@@ -52,7 +52,7 @@ var (
 // The checks Recovers and Stops.
 var (
 	SlowRecovery = define("slow-recovery", Doubt,
-		"%q took over %v after a black hole, so the service may rely on TCP to give up%s")
+		"%q took over %v after a black hole, so the service or the test's client may rely on TCP to give up%s")
 	NarrowedMix = define("narrowed-mix", Doubt,
 		"without the other operations, %s cannot be checked (set Workload.FixedMix if that is by design): %s")
 	StuckAfterMix = define("stuck-after-mix", Doubt,

@@ -40,6 +40,7 @@ func (c *Calibrator) Summary() string {
 	}
 	if len(blocking) > 0 {
 		b.WriteString("\nthese block: " + strings.Join(blocking, ", "))
+		b.WriteString("\n    that fails no test, but unless they wait by design, another call or an open stream may hold a lock")
 	}
 	section := func(title string, lines []string) {
 		if len(lines) > 0 {

@@ -76,7 +76,7 @@ func (h *harness) calibrate() {
 	}
 	h.console.show(fmt.Sprintf("wrote %s; %s", setup.Path, c.Summary()))
 	if findings := c.Findings(); len(findings) > 0 {
-		const advice = "Sweeps mostly avoid the calls that the file lists, and count their panics as known failures."
+		const advice = "Later runs mostly avoid these calls, and their panics no longer fail the test. Fix them, and calibrate again."
 		title := "dst: calibration found " + text.Count(len(findings), "failure") + " without faults or concurrency:"
 		fmt.Fprintf(h.t.Output(), "%s\n%s\n%s\n", title, text.Printable(strings.Join(findings, "\n")), advice)
 		testbin.FailRecorded(h.t)
