@@ -193,5 +193,8 @@ func (b *builder) compile(s source, paths []string) (graph, error) {
 			p.covered = true
 		}
 	}
+	for _, p := range g {
+		p.swapped = b.swaps(s)
+	}
 	return g, err
 }

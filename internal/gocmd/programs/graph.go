@@ -31,6 +31,7 @@ type listedPackage struct {
 	Error                  *struct{ Pos, Err string }
 
 	covered bool
+	swapped bool // it was listed with swapped imports, so its module need not require dst
 	asserts bool // dst has added the tag of the Antithesis SDK
 }
 
@@ -108,7 +109,7 @@ func (g graph) closure(t target) ([]*listedPackage, error) {
 		}
 	}
 	list = append(list, main)
-	if i := slices.IndexFunc(list, (*listedPackage).missingSimulator); i >= 0 && !t.source.requiresSimulator() {
+	if i := slices.IndexFunc(list, (*listedPackage).missingSimulator); i >= 0 && !main.swapped && !t.source.requiresSimulator() {
 		return nil, fmt.Errorf("%s imports %s, but the module in %s does not require dst; run go get %s there\n"+
 			"if the import is from dstrewrite swap -w, you can undo it with -u, and build with the tag %s instead",
 			path, list[i].ImportPath, t.source.dir, gocmd.Module, linked.SwapTag)
@@ -139,6 +140,9 @@ func rootProblems(list []*listedPackage) (problems []string) {
 
 // problem returns the package's error as go build prints it.
 func (p *listedPackage) problem() string {
+	if p.missingSimulator() && p.swapped {
+		return fmt.Sprintf("cannot load the drop-in package %s: %s", p.ImportPath, p.Error.Err)
+	}
 	if p.missingSimulator() {
 		return fmt.Sprintf("expected %s in the test's copy of dst, found none; if the test's module is vendored, import the package in a test and run go mod vendor", p.ImportPath)
 	}
