@@ -165,11 +165,13 @@ func (t *Test) checkLines() (lines []string) {
 		lines = append(lines, t.databaseName(i)+".WaitReady()")
 	}
 	if len(t.checks) == 0 {
-		port := uint16(8080)
+		wait, port := "WaitTCP", uint16(8080)
 		if at := slices.IndexFunc(t.seen.Ports, func(p observer.Port) bool { return p.Network == "tcp" }); at >= 0 {
 			port = t.seen.Ports[at].Addr.Port()
+		} else if t.endsAtRequests() && len(t.seen.Ports) > 0 {
+			wait, port = "WaitUDP", t.seen.Ports[0].Addr.Port()
 		}
-		return append(lines, fmt.Sprintf("server.WaitTCP(%d) // TODO: the service's port, or another sign that it works", port))
+		return append(lines, fmt.Sprintf("server.%s(%d) // TODO: the service's port, or another sign that it works", wait, port))
 	}
 	return slices.Concat(lines, t.waits(), t.requests("client", false), t.requests("server", true))
 }

@@ -50,7 +50,7 @@ func (c *Calibrator) Summary() string {
 			b.WriteString("\n    " + text.OneLine(line))
 		}
 	}
-	section("these never succeeded; add arguments that work to API.Examples, and calibrate again:", failing)
+	section("these never succeeded; unless an error shows a bug, add arguments that work to API.Examples, or list the method in API.Skip:", failing)
 	section("these are marked in the file; if that behavior is not by design, it is a bug:", stopping)
 	section("these no longer fit the client, and were removed from the file:", c.dropped)
 	return b.String()
