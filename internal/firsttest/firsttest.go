@@ -117,7 +117,7 @@ func (t *Test) Args() []string {
 // Without an error, the test may still be [Test.Unfinished]. The caller must call [Test.Close].
 func (t *Test) Observe(progress io.Writer, goTest GoTest) error {
 	err := t.observeBest(t.announced(progress, goTest))
-	if err == nil && len(t.checks) == 0 && !wantsMore(t.seen) && !t.endsAtRequests() {
+	if err == nil && !t.isService() {
 		return errors.New(t.problem() + "No test was written.\n" + t.advice())
 	}
 	return err

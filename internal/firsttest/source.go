@@ -165,15 +165,26 @@ func (t *Test) checkLines() (lines []string) {
 		lines = append(lines, t.databaseName(i)+".WaitReady()")
 	}
 	if len(t.checks) == 0 {
-		wait, port := "WaitTCP", uint16(8080)
-		if at := slices.IndexFunc(t.seen.Ports, func(p observer.Port) bool { return p.Network == "tcp" }); at >= 0 {
-			port = t.seen.Ports[at].Addr.Port()
-		} else if t.endsAtRequests() && len(t.seen.Ports) > 0 {
-			wait, port = "WaitUDP", t.seen.Ports[0].Addr.Port()
-		}
-		return append(lines, fmt.Sprintf("server.%s(%d) // TODO: the service's port, or another sign that it works", wait, port))
+		return append(lines, t.guessedWait()+" // TODO: the service's port, or another sign that it works")
 	}
 	return slices.Concat(lines, t.waits(), t.requests("client", false), t.requests("server", true))
+}
+
+// guessedWait returns the statement that waits for a service which has responded to no request.
+func (t *Test) guessedWait() string {
+	for _, p := range t.seen.Ports {
+		if p.Network == "tcp" {
+			return fmt.Sprintf("server.WaitTCP(%d)", p.Addr.Port())
+		}
+	}
+	// A UDP socket may be a client's, unless a request to it has ended the program.
+	for i, p := range t.seen.Ports {
+		isFatal := t.endsAtRequests() && t.seen.Fatal.Pending.Port == i
+		if p.Network == "udp" && isFatal {
+			return fmt.Sprintf("server.WaitUDP(%d)", p.Addr.Port())
+		}
+	}
+	return "server.WaitTCP(8080)"
 }
 
 // waits returns the statements that wait until the service has opened its ports.

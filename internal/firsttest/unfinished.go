@@ -16,10 +16,13 @@ import (
 	"github.com/dstkit/dst/internal/service/discover"
 )
 
-// wantsMore reports whether a program that does not serve might do so with more around it. Any other
-// has done its work, or is no service.
-func wantsMore(o *discover.Observation) bool {
-	return o.Exit != nil && o.Exit.Fate != event.Exited || len(o.Dials)+len(o.Lookups)+len(o.Plan.Servers) > 0
+// isService reports whether the program serves, or might do so with more around it or with a valid
+// request. Any other has done its work, or is no service.
+func (t *Test) isService() bool {
+	o := t.seen
+	hasFailed := o.Exit != nil && o.Exit.Fate != event.Exited
+	needsOthers := len(o.Dials)+len(o.Lookups)+len(o.Plan.Servers) > 0
+	return len(t.checks) > 0 || hasFailed || needsOthers || t.endsAtRequests()
 }
 
 // endsAtRequests reports whether the program stays up only as long as it gets no request.
