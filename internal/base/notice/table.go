@@ -97,7 +97,7 @@ var (
 	OperationNeverSucceeds = define("operation-never-succeeds", Doubt,
 		"operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)")
 	MethodsNeverSucceed = define("methods-never-succeed", Doubt,
-		"%d of %s never succeeded in %d seeds, so little of their code was tested: %s; add arguments that work to API.Examples, and calibrate again")
+		"%d of %s never succeeded in %d seeds, so little of their code was tested: %s; unless their errors show a bug, add arguments that work to API.Examples, and calibrate again")
 	WorkloadFails = define("workload-fails", Doubt,
 		"in %d of %s, 90%% or more of the operations of Host.Clients on %v failed, so the test checked little"+seeErrors)
 	WorkloadStarves = define("workload-starves", Doubt,
