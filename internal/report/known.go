@@ -19,11 +19,27 @@ func KnownPattern(messages, others []string) string {
 	const fewestWords = 3 // a shorter phrase may occur in failures that are yet to be found
 	return cover(messages, func(message string) string {
 		phrase := distinctPhrase(message, others)
-		if phrase != "" && len(strings.Fields(phrase)) < fewestWords {
+		if phrase == "" {
+			return ""
+		}
+		isShort := len(strings.Fields(phrase)) < fewestWords
+		if isShort || !endsWith(message, phrase) {
 			return template(message)
 		}
 		return regexp.QuoteMeta(phrase)
 	})
+}
+
+// endsWith reports whether only values follow a phrase of a message. Further words are usually a
+// wrapped error, which tells the bugs of one check apart.
+func endsWith(message, phrase string) bool {
+	rest := message[strings.LastIndex(message, phrase)+len(phrase):]
+	for word := range strings.FieldsSeq(rest) {
+		if !isValue(word) {
+			return false
+		}
+	}
+	return true
 }
 
 // WholePattern is like KnownPattern, but keeps all words. It suits the summaries of several lines, any one

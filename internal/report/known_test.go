@@ -20,3 +20,15 @@ func TestKnownPattern(t *testing.T) {
 		t.Errorf("got %q for a message that another cause shares", got)
 	}
 }
+
+// A check such as Eventually starts every message alike, and the bug shows only in what follows.
+func TestKnownPatternKeepsTheError(t *testing.T) {
+	const prefix = `x_test.go:9: "each put is stored" still false after 1m0s: `
+	pattern := regexp.MustCompile(KnownPattern([]string{prefix + `"12" is stored 2 times`}, nil))
+	if !pattern.MatchString(prefix + `"7" is stored 3 times`) {
+		t.Errorf("%q does not match the same bug with other values", pattern)
+	}
+	if pattern.MatchString(prefix + `"7" was lost`) {
+		t.Errorf("%q matches another bug", pattern)
+	}
+}

@@ -106,7 +106,7 @@ func TestKnownPatternMatchesItsWholeRow(t *testing.T) {
 		keys = append(keys, fmt.Sprintf("key %c%c was put but is absent", 'a'+i/10, 'a'+i%10))
 	}
 	for want, row := range map[string][]string{
-		"rcode REFUSED with": {
+		"rcode REFUSED with .* answers": {
 			"Foo.example.com.: rcode REFUSED with 0 answers",
 			"fOo.example.com.: rcode REFUSED with 0 answers",
 			"FOO.example.com.: rcode REFUSED with 1 answers",
