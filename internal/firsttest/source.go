@@ -38,6 +38,9 @@ func (t *Test) Source() ([]byte, error) {
 	if t.lacksPeers() {
 		data.Setup = append(data.Setup, `w.Fatalf("TODO: the service fails without the hosts that it dials")`)
 	}
+	if t.endsAtRequests() {
+		data.Setup = append(data.Setup, `w.Fatalf("TODO: send a valid request; the service ends at an invalid one")`)
+	}
 	data.Reads, data.Databases, data.Hosts = t.declareDatabases()
 	if data.Main = t.mainExpr(t.target, t.place.dir, quote(t.seen.Plan.Args...)); t.seen.Plan.Migration.Package != "" {
 		data.Main, data.Setup = "", append(data.Setup, t.migrateAndBoot(data.Main)...)

@@ -89,7 +89,7 @@ func (t *Test) advice() string {
 		return clusterAdvice
 	}
 	if t.endsAtRequests() {
-		return "Send a valid request in the test, or write another test beside it: see docs/core.md in dst's source."
+		return "Fix that, or send a valid request in the test: see docs/core.md in dst's source."
 	}
 	var b strings.Builder
 	o := t.seen
