@@ -47,7 +47,8 @@ func start() error {
 	if err != nil {
 		return err
 	}
-	err = syscall.Exec(path, append([]string{path, Verb, binary}, os.Args[1:]...), os.Environ())
+	args := append([]string{path, Verb, binary}, os.Args[1:]...)
+	err = AfterWriters(func() error { return syscall.Exec(path, args, os.Environ()) })
 	return &os.PathError{Op: "exec", Path: path, Err: err}
 }
 
