@@ -105,8 +105,7 @@ func failsAnyway(o *trial.Outcome) error {
 	if f.Kind == event.ToolError {
 		return errors.New(f.Message)
 	}
-	return fmt.Errorf("expected a test that passes without faults and generated calls, found this failure in seed %d: %s\n"+
-		"for its diagnosis, replace -dst.calibrate with -dst.seed=%[1]d", o.Seed(), f.Message)
+	return fmt.Errorf("expected a test that passes without faults and generated calls, found this failure in seed %d: %s", o.Seed(), f.Message)
 }
 
 // study learns from one seed, and reports whether that has brought news.
