@@ -93,7 +93,8 @@ func TestBookmarks(t *testing.T) {
 			saved []string
 		)
 		host.Do(func() { w.Eventually("logged in", time.Minute, c.login) })
-		faults, end := w.Chaos(dst.Chaos{Until: duration}), w.Elapsed()+duration
+		kinds := dst.DefaultKinds &^ (dst.FullDisks | dst.FailingDisks) // MariaDB itself may not recover from these
+		faults, end := w.Chaos(dst.Chaos{Until: duration, Kinds: kinds}), w.Elapsed()+duration
 		host.Do(func() {
 			var users sync.WaitGroup
 			for user := range 2 {
@@ -125,7 +126,7 @@ func TestBookmarks(t *testing.T) {
 				}
 			}
 		})
-	}, dst.Seeds(50), dst.ExpectFailure("the saved bookmark .* is missing"),
+	}, dst.Seeds(300), dst.ExpectFailure("the saved bookmark .* is missing"),
 		// If Shiori cannot read the schema's version, it repeats its migrations and never starts again.
 		dst.KnownFailure(`Error running migration|"the bookmarks are readable" .*connection refused`))
 }
