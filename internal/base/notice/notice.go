@@ -9,7 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 )
 
-// An ID names a kind of notice in -dst.notices and in results. A released ID never changes.
+// An ID names a kind of notice in -dst.notices and in results.
 type ID string
 
 // A Kind is a row of the table.

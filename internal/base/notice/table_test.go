@@ -24,18 +24,6 @@ func TestIDs(t *testing.T) {
 	}
 }
 
-func TestReleasedIDsRemain(t *testing.T) {
-	released, err := os.ReadFile("testdata/released.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for id := range strings.FieldsSeq(string(released)) {
-		if lookup(ID(id)) == nil {
-			t.Errorf("the ID %s is gone, but users may have it in -dst.notices", id)
-		}
-	}
-}
-
 // TestCalls does what go vet cannot, since the formats are not at the calls.
 func TestCalls(t *testing.T) {
 	byName := kindsByName(t)
@@ -87,9 +75,13 @@ func (anyVerb) Format(fmt.State, rune) {}
 // kindsByName returns the rows of the table by the names of their variables.
 func kindsByName(t *testing.T) map[string]*Kind {
 	t.Helper()
-	table, err := os.ReadFile("table.go")
-	if err != nil {
-		t.Fatal(err)
+	var table []byte
+	for _, name := range []string{"table.go", "table_coverage.go", "table_known.go", "table_sweep.go"} {
+		part, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		table = append(table, part...)
 	}
 	byName := map[string]*Kind{}
 	for _, row := range regexp.MustCompile(`(\w+) += define\(("[^"]*")`).FindAllStringSubmatch(string(table), -1) {

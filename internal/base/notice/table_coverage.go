@@ -1,0 +1,88 @@
+package notice
+
+const (
+	seeErrors = " (-v -dst.v=2 shows their errors)"
+	byDesign  = "; if the store discards that history by design, return oracle.NotDone"
+)
+
+// Tests that check little.
+var (
+	OperationNeverSucceeds = define("operation-never-succeeds", Doubt,
+		"operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)")
+	MethodsNeverSucceed = define("methods-never-succeed", Doubt,
+		"%d of %s never succeeded in %d seeds, so little of their code was tested: %s; unless their errors show a bug, add arguments that work to API.Examples, and calibrate again")
+	WorkloadFails = define("workload-fails", Doubt,
+		"in %d of %s, 90%% or more of the operations of Host.Clients on %v failed, so the test checked little"+seeErrors)
+	WorkloadStarves = define("workload-starves", Doubt,
+		"in %d of %s, the operations of Host.Clients on %v failed for over three quarters of the time; if the service is slow to recover from faults, raise the Until of the workload and of Chaos")
+	OracleUnchecked = define("oracle-unchecked", Doubt,
+		"the oracle at %s was never checked in %d seeds; call its Check or Compare")
+	OracleEmpty = define("oracle-empty", Doubt,
+		"the oracle at %s saw no effect and no successful read in %d seeds, so it checked nothing")
+	OracleErrorIgnored = define("oracle-error-ignored", Doubt,
+		"in %s, the last check of the oracle at %s returned an error, and the test passed; report it with World.Failf")
+	OracleTooSlow = define("oracle-too-slow", Doubt,
+		"the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys")
+	OracleWaitCutShort = define("oracle-wait-cut-short", Doubt,
+		"hosts that poll cut the wait for repeated effects short; if the service may repeat an effect much later, sleep for %v after the workload")
+	ExperimentLeftOut = define("experiment-left-out", Doubt,
+		"%s skipped %s to save time, and no seed ran it; to run it, add a seed such as 1, 41 or 81")
+	NoFaults = define("no-faults", Doubt,
+		"Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)")
+	ProfileWithoutChaos = define("profile-without-chaos", Doubt,
+		"the profile %q had no effect, since the test did not call World.Chaos")
+	ProfileRuledOut = define("profile-ruled-out", Doubt,
+		"Chaos used the profile %q, since %q needs %s; only what a seed does during Chaos counts")
+	Starved = define("starved", Routine,
+		"these took effect in few of the seeds that could have them:%s\nFor a fault, keep the workload running until Chaos ends, raise MaxFaults if it is set, or narrow Kinds. Those of zones must fit Down, and a custom one may need a host that calls FaultApplies. For an operation, check its errors and its weight.")
+	NoRaceSeeds = define("no-race-seeds", Doubt,
+		"-dst.race had no effect: the race build runs in workers, after the default seeds, and needs over ten more; allow more seeds and time, or use -race")
+	DiskNeverFull = define("disk-never-full", Doubt,
+		"FullDisks could fail no write, since none needed a new block of 4 KiB; write more, or add FailingDisks")
+	ProbesUnknown = define("probes-unknown", Doubt,
+		"cannot check for probes that were never reached: %s")
+	AntithesisProgram = define("antithesis-program", Doubt,
+		"dst.Antithesis cannot see the assertions of %s, whose SDK is turned off; %s")
+	AntithesisBody = define("antithesis-body", Doubt,
+		"dst.Antithesis cannot see assertions in the test body: %v")
+	RealDisk = define("real-disk", Doubt,
+		"C code on %v used the real disk, which all seeds share, while Go used the simulated one, so faults did not reach its files; %s")
+	NotSimulated = define("not-simulated", Hint,
+		"not simulated: %v: %s: %s%s")
+)
+
+// Package cluster.
+var (
+	NodeExited = define("node-exited", Doubt,
+		"a node exited %s")
+	NodeStop = define("node-stop", Doubt,
+		"a node did not stop cleanly %s")
+	NodeRevived = define("node-revived", Doubt,
+		"after a disk error, the cluster worked only once a node was restarted, which is a bug unless that node gives up on purpose or recovers slowly")
+	NodesNeverJoined = define("nodes-never-joined", Doubt,
+		"some nodes refused every call and got no packet from a peer, so they may never have joined the cluster")
+	NodesUnproven = define("nodes-unproven", Doubt,
+		"the cluster does not fail over to the nodes that refuse every call, so nothing shows that they have the data; Log checks their replicas")
+	NoFailover = define("no-failover", Doubt,
+		"the cluster does not fail over, as Quorum promises; Chaos.Degraded makes that a failure, and a service with a fixed leader sets Chaos.Down in place of Quorum")
+	MembershipRetried = define("membership-retried", Doubt,
+		"%s only when the call is retried, although there was no fault; if the service asks for that, return oracle.NotDone")
+	LateUpgrade = define("late-upgrade", Doubt,
+		"a node was upgraded over a minute after the faults; if a restarted node cannot show that it has caught up, set Chaos.Ready")
+	IdleLag = define("idle-lag", Doubt,
+		"%sthe nodes caught up only once there was a new write, so an idle cluster would stay behind")
+	NotQuiet = define("not-quiet", Doubt,
+		"the cluster stays busier than when it was new, but %s; if that is intended, set Spec.Noisy")
+	LateExpiry = define("late-expiry", Doubt,
+		"a lease that its owner had abandoned lasted far beyond LeaseCalls.TTL")
+	WorkloadUndecided = define("workload-undecided", Doubt,
+		"a workload could not tell whether its history is right")
+	S3Unsupported = define("store-unsupported", Doubt,
+		"%s does not implement a feature of S3, and responded with status 501")
+	NoSnapshotReads = define("no-snapshot-reads", Doubt,
+		"lists of earlier revisions fail, so snapshot reads are not checked"+byDesign)
+	ListLacksHistory = define("list-lacks-history", Doubt,
+		"a list fails at a revision that no client has compacted"+byDesign)
+	WatchLacksHistory = define("watch-lacks-history", Doubt,
+		"a watch fails on a backlog that no client has compacted"+byDesign)
+)
