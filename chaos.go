@@ -171,8 +171,8 @@ func (w *World) Chaos(c Chaos) *Faults {
 
 // Wait blocks until fault injection has ended, and all hosts have come back and stayed up. A server
 // has come back when it listens again. A program then has to stay up for 10 seconds, and a function
-// that was restarted for one. A host that does not come back fails the seed or gets a notice: see
-// [RestartPolicy]. Wait does not wait for hosts that the test or Degraded keeps down.
+// that was restarted for one. A host that is not back after five minutes fails the seed. Wait does not
+// wait for hosts that the test or Degraded keeps down, or for those that fail without them.
 func (f *Faults) Wait() {
 	f.w.in()
 	if f.engine == nil {

@@ -7,10 +7,8 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -44,9 +42,10 @@ const (
 	// [Executable], only descriptors are.
 	NoLeaks = Checks(workload.NoLeaks)
 
-	// Stops checks, last, that [Host.Stop] ends each host with a main within its [Host.StopTimeout], and
-	// without an error or a nonzero status. Hosts stop in the reverse order of their declaration. Those
-	// of [Command] and ready-made servers are left out.
+	// Stops checks that each stop of a host ends it within its [Host.StopTimeout], without an error or a
+	// nonzero status, and without abandoning requests. That applies to the stops of Chaos and of the test,
+	// unless a fault excuses them: see [RestartOnFailure]. Last, it stops the hosts itself, in the reverse
+	// order of their declaration. Hosts of [Command] and ready-made servers are left out.
 	Stops = Checks(workload.Stops)
 
 	// AllChecks holds all of the checks above.
@@ -57,7 +56,7 @@ const (
 type checks struct {
 	w      *World
 	always []check
-	open   []openCheck
+	open   []*openCheck
 	waits  []*openWait // in the order in which they began
 }
 
@@ -142,6 +141,7 @@ func (c *checks) violated(i int, message string) bool {
 
 // final runs when body has returned.
 func (c *checks) final() {
+	c.awaitOpen()
 	sched.Enter()
 	checks := c.always
 	sched.Leave()
@@ -151,32 +151,48 @@ func (c *checks) final() {
 	}
 }
 
-// An openCheck is a kind of call in a process, whose check is made only when it returns.
-type openCheck struct {
-	process *sched.Process
-	notice  *notice.Kind // for a world that ends first
-}
+// An openCheck is a call whose check is made only when it returns.
+type openCheck struct{ process *sched.Process }
 
 // begin notes an open check of the calling process, until end is called.
-func (c *checks) begin(kind *notice.Kind) (end func()) {
-	open := openCheck{sched.CurrentProcess(), kind}
+func (c *checks) begin() (end func()) {
+	open := &openCheck{sched.CurrentProcess()}
 	sched.EnterCall()
 	defer sched.LeaveCall()
 	c.open = append(c.open, open)
 	return func() {
 		sched.EnterCall()
 		defer sched.LeaveCall()
-		i := slices.Index(c.open, open)
-		c.open = slices.Delete(c.open, i, i+1)
+		c.open = slices.DeleteFunc(c.open, func(other *openCheck) bool { return other == open })
 	}
 }
 
-// noticeOpen gives notices for the checks that are open when the world ends. It is called in kernel context.
-func (c *checks) noticeOpen() {
-	for _, open := range c.open {
-		if !open.process.Dead() {
-			c.w.warn(open.notice.With())
+// awaitOpen lets the checks finish that are open when the body returns, unless their hosts cannot run.
+func (c *checks) awaitOpen() {
+	sched.Enter()
+	open := slices.Clone(c.open)
+	sched.Leave()
+	canFinish := func(o *openCheck) bool { return slices.Contains(open, o) && !o.process.Dead() && !o.process.Paused() }
+	c.await(func() bool { return slices.ContainsFunc(c.open, canFinish) })
+}
+
+// awaitStarts lets the functions start that the test has passed to Host.Go.
+func (c *checks) awaitStarts() {
+	isUnstarted := func(t *task) bool { return t.kind == taskGo && t.goroutine == 0 }
+	canStart := func(h *Host) bool { return !h.m.Paused() && slices.ContainsFunc(h.current.tasks, isUnstarted) }
+	c.await(func() bool { return slices.ContainsFunc(c.w.hosts, canStart) })
+}
+
+// await blocks while pending, which is called in kernel context, reports true and the seed has not failed.
+func (c *checks) await(pending func() bool) {
+	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+		sched.Enter()
+		isOver := c.w.status.failed || !pending()
+		sched.Leave()
+		if isOver {
+			return
 		}
+		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 	}
 }
 
@@ -196,7 +212,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	pause := min(max(within/100, time.Millisecond), time.Second)
 	start := w.sw.Elapsed()
 	end := start + min(within, longestWait)
-	defer w.checks.begin(notice.OpenEventually)()
+	defer w.checks.begin()()
 	pending := &openWait{name: name, within: within, start: start, failure: failedCheck("")}
 	defer w.checks.beginWait(pending)()
 	stopWatch := w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(notReturned) })
@@ -206,13 +222,12 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		if err == nil {
 			sched.EnterCall()
 			w.checker.Confirm()
-			w.checks.doubtRecovery(name, w.sw.Elapsed()-start)
 			sched.LeaveCall()
 			return
 		}
 		left := end - w.sw.Elapsed()
 		if left <= 0 {
-			if w.request.Terms.ResumeMixes {
+			if w.request.Terms.MakesUp {
 				stopWatch()
 				w.checker.ResumeMixes(max(within, 0), pause, f)
 			}
@@ -221,23 +236,6 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		w.checks.retry(err)
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
 	}
-}
-
-// doubtRecovery gives a notice if a goal was reached only about when TCP gave up on a black hole. That
-// is a bug if the service has a timeout of its own. It is called in kernel context.
-func (c *checks) doubtRecovery(goal string, waited time.Duration) {
-	const long = 10 * time.Minute
-	if waited < long || c.w.faults.chaos == nil || c.w.faults.chaos.Count(chaos.Kinds(BlackHoles)) == 0 {
-		return
-	}
-	advice := ""
-	switch began := c.w.sw.Elapsed() - waited; {
-	case !c.w.out.Cluster:
-		advice = "; if it should notice sooner, give Eventually less time than that"
-	case began < long/2: // the limit is for the whole run, so it would fail any seed of a long test
-		advice = "; if it should notice sooner, dst.Limit(10*time.Minute) makes such seeds fail"
-	}
-	c.w.warn(notice.SlowRecovery.With(goal, long, advice))
 }
 
 // watchOvertime fails the seed if the calling goroutine stays in [World.Eventually] for too long after
@@ -275,7 +273,7 @@ func (c *checks) watchOvertime(end time.Duration, failure func() event.Failure) 
 // It is no failure if the caller's process ends first.
 func (w *World) Within(name string, d time.Duration, f func()) {
 	w.in()
-	defer w.checks.begin(notice.OpenWithin)()
+	defer w.checks.begin()()
 	w.within(name, d, f)
 }
 

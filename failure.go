@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/livelock"
 	"github.com/dstkit/dst/internal/event"
@@ -55,6 +54,7 @@ type status struct {
 	failed    bool        // see failing
 	over      bool        // a failure has ended the world
 	lingering bool        // it has ended the test, and only the panics in progress still count
+	cleanedUp bool        // the body has returned, and its deferred calls have run
 	ended     atomic.Bool // the run is over
 
 	logged            int // see [event.Failure.Logged]
@@ -63,31 +63,25 @@ type status struct {
 	endedInStall bool // a process that shares the test's variables: see noteLostLock
 }
 
+// hasFailed reports whether the seed has a failure, or an ending that will be one unless the test examines
+// it. It is called in kernel context.
+func (w *World) hasFailed() bool { return w.status.failed || w.supervisor.HasFailure() }
+
+// afterCleanup is the note for a failure that the test's cleanup may have caused.
+const afterCleanup = "the body had returned; hosts and checks go on after that, so the body must leave open what they use"
+
 // fail keeps a failure. It is called in kernel context.
 func (s *status) fail(f event.Failure) {
-	switch {
-	case s.ended.Load():
-		s.keep(f)
-	case s.lingering: // the run is over, except for the panics in progress
-	case s.isLate():
-		s.w.log(hostOf(sched.CurrentProcess()), "ignored, since the body has returned: "+f.Message)
-		s.w.warn(notice.LateFailure.With())
-	default:
-		s.keep(f)
+	if s.lingering && !s.ended.Load() { // the run is over, except for the panics in progress
+		return
 	}
+	if s.w.out.Returned && !s.failed {
+		s.w.out.Note(afterCleanup)
+	}
+	s.keep(f)
 }
 
-// isLate reports whether the caller's failures are ignored because the body has returned. Its deferred
-// calls may have closed what hosts are using: see settleSteps.
-func (s *status) isLate() bool {
-	if !s.w.out.Returned {
-		return false
-	}
-	h := hostOf(sched.CurrentProcess())
-	return h == nil || !h.startedLate
-}
-
-// keep is like fail, but counts the failure even if the body has returned.
+// keep is like fail, but counts the failure even if another one has ended the test.
 func (s *status) keep(f event.Failure) {
 	w := s.w
 	w.breakIfDue(w.sw.Now())
@@ -235,7 +229,7 @@ func (s *status) awaitEnd() {
 // These methods implement [panics.World], with Fail.
 
 func (a adapter) HostName(p *sched.Process) string { return hostOf(p).label() }
-func (a adapter) Ignores() bool                    { return a.w.status.lingering || a.w.status.isLate() }
+func (a adapter) Ignores() bool                    { return a.w.status.lingering }
 
 func (a adapter) KeepAt(index int, f event.Failure) {
 	f.Logged = a.w.status.loggedBeforePanic

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -134,8 +135,6 @@ func (fs *faults) healAll() {
 type injector struct {
 	w     *World
 	count int
-
-	scripted bool // the test has changed the network, a disk or a clock
 }
 
 // An injection is a fault that is due.
@@ -181,17 +180,20 @@ func (in *injector) script(class sched.Class, hosts []string, clause string) *in
 }
 
 func (in *injector) Injects(class sched.Class, hosts []string, clause string) bool {
-	if in.w.faults.chaos.Acting() {
+	byChaos := in.w.faults.chaos.Acting()
+	if byChaos && class != sched.ClassConnection { // one fault of Chaos may break any number of connections
 		return true
-	} else if in.script(class, hosts, clause).omit {
+	}
+	if !byChaos && in.script(class, hosts, clause).omit {
 		return false
 	}
-	in.scripted = true
-
-	// Links are a host's surroundings, and a damaged file is there for the next boot to deal with.
-	if class != sched.ClassLink && class != sched.ClassFile && class != sched.ClassPause {
-		in.w.supervisor.Fault(class == sched.ClassDisk || class == sched.ClassClock)
+	f := life.Fault{Class: class, Hosts: hosts}
+	if class == point.ClassCustom {
+		f.Lasts = in.w.faults.hasCustom
+	} else if class == sched.ClassDisk {
+		f.Lasts = in.w.hosts.lookup(hosts[0]).diskFails
 	}
+	in.w.supervisor.Fault(f)
 	return true
 }
 

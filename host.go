@@ -47,8 +47,6 @@ type Host struct {
 	stopTimeout time.Duration // 0: the default
 	ranGo       bool          // a process has run code of the test binary
 
-	startedLate bool // a function passed to Go started after the body had returned
-
 	disk *record.Host // nil unless events were requested
 	due  *injection   // a kill that Chaos has announced
 }
@@ -58,8 +56,8 @@ type Host struct {
 //
 // Main is the host's program: its goroutines, and the timers they set, belong
 // to the host. When main returns, the process ends as a real one does, with all
-// its goroutines. An error that main returns fails the seed, unless the host was
-// being stopped or [Faults.Excuses] it: a program that is meant to end returns nil. Main has not begun
+// its goroutines. An error that main returns fails the seed, unless the host was being stopped or a
+// fault excuses it (see [RestartOnFailure]): a program that is meant to end returns nil. Main has not begun
 // when Host returns, so that what is set then ([Host.Env], [Host.Args], files on
 // [Host.Disk]) is there when it does.
 //
@@ -256,7 +254,7 @@ func (h *Host) OnDown(f func()) *Host {
 // Err returns what the host's last process ended with: nil while one runs, and
 // if it ended with status 0 or was ended by the test; what main returned; or an
 // [*ExitError]. Calling Err while the host is down makes the test responsible for its exit status,
-// which then neither fails the seed nor gets a notice.
+// or for its failed stop, which then does not fail the seed.
 func (h *Host) Err() error {
 	h.w.in()
 	sched.Enter()

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"time"
-	_ "unsafe" // for go:linkname
 
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
@@ -16,8 +15,6 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/errlog"
-	"github.com/dstkit/dst/internal/fault/custom"
-	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/sched"
 )
@@ -27,14 +24,14 @@ import (
 type RestartPolicy uint8
 
 const (
-	// RestartOnFailure, the default, restarts a program that exits with a nonzero status within 30
-	// minutes of a fault or of another host's recovery, if it has lived through that. Otherwise the exit
-	// fails the seed, as it does if the program exits in the same way in a run without faults. Once the
-	// test has called [World.Chaos], the same applies to functions that call os.Exit.
+	// RestartOnFailure, the default, restarts a process whose abnormal ending is excused: a host that it
+	// depends on was down, unreachable or failing, its own disk or clock was faulty, or it was paused.
+	// Otherwise the ending fails the seed. So it does if a run without faults has it too, or if the
+	// process does not come back.
 	RestartOnFailure = RestartPolicy(life.OnFailure)
 
 	// RestartAlways restarts the host after any exit, and after [Host.Crash] or a fatal signal. A
-	// nonzero status in a healthy world fails the seed only as the fifth quick exit in a row.
+	// nonzero status without an excuse fails the seed only as the fifth quick exit in a row.
 	RestartAlways = RestartPolicy(life.Always)
 
 	// RestartNever leaves the host down after it exits, even when the world heals. A nonzero status
@@ -42,8 +39,8 @@ const (
 	RestartNever = RestartPolicy(life.Never)
 )
 
-// RestartPolicy sets when the host boots again by itself. Under any policy, a panic or an error
-// that a function main returns fails the seed. It panics if p is not one of the constants.
+// RestartPolicy sets when the host boots again by itself. No policy accepts a panic, or an error
+// that a function main returns. RestartPolicy panics if p is not one of the constants.
 func (h *Host) RestartPolicy(p RestartPolicy) *Host {
 	if p > RestartNever {
 		panic(fmt.Sprintf("dst: RestartPolicy of host %q: expected RestartOnFailure, RestartAlways or RestartNever, found %d", h.name, p))
@@ -151,9 +148,7 @@ func (h *Host) returned(err error) {
 		h.w.log(h, line)
 		h.w.out.Errors.Exited(h.name, line)
 		e.Text = "exited with an error: " + err.Error()
-	}
-	if life.Judge(e, h.circumstances(e)).Seed == life.Fails {
-		h.w.status.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)})
+		e.Failure = &event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)}
 	}
 	h.kill(e)
 	leave(true)
@@ -193,32 +188,33 @@ func (h *Host) losePower() {
 
 // circumstances returns those of the process, if it ends now.
 func (h *Host) circumstances(e life.Ending) life.Circumstances {
-	w := h.w
-	c := life.Circumstances{AllowPanics: w.config.panic, Late: w.out.Returned && !h.startedLate}
-	switch {
-	case w.faults.chaos == nil:
-	case !w.faults.chaos.Running():
-		c.Chaos = life.Ended
-	case w.faults.chaos.IsTarget(chaosHost{h.m, h}):
-		c.Chaos = life.Target
-	default:
-		c.Chaos = life.Bystander
+	w, host := h.w, chaosHost{h.m, h}
+	c := life.Circumstances{
+		BadDisk: h.badDisk(), AllowPanics: w.config.panic, Late: w.status.cleanedUp,
+		UnderChaos: w.faults.chaos != nil, Target: w.faults.chaos.Running() && w.faults.chaos.IsTarget(host),
 	}
-	if h.badDisk() {
-		c.Exposure = life.BadDisk
+	c.Needed = c.Target || w.checker.Serves(host)
+	c = h.current.Circumstances(e, c)
+	if h.server.FailsWithZero && h.diskFails() {
+		c.Needed = true
 	}
-	if h.server.FailsWithZero {
-		c.ZeroIsFailure = h.badDisk() || hook.Of(h.m.Disk()).Faulty()
-	}
-	c.Serving = !w.out.Returned && (c.Chaos == life.Target || w.checker.Serves(chaosHost{h.m, h}))
-	hook.Of(w.net).Stranded(h.m.Stack())
-	return h.current.Circumstances(e, c)
+	return c
+}
+
+// failsByPanic reports whether a panic that ends p, a process of the host or nil, fails the seed at once.
+func (h *Host) failsByPanic(p *process, e life.Ending) bool {
+	c := h.circumstances(e)
+	c.Starting = c.Starting && (p == nil || !p.Child()) // nothing would demand that a child comes back
+	return life.Judge(e, c).Seed == life.Fails
 }
 
 // badDisk reports whether a fault of the host's disk allows its process to stop.
 func (h *Host) badDisk() bool {
 	return h.current.BadDisk() || h.w.faults.chaos != nil && h.w.faults.chaos.Excuses(chaosHost{h.m, h})
 }
+
+// diskFails is like badDisk, and includes the faults that the test has set on the disk.
+func (h *Host) diskFails() bool { return h.badDisk() || hook.Of(h.m.Disk()).Faulty() }
 
 // end notes how the process is about to end, and judges that. The first cause wins.
 func (h *Host) end(e life.Ending) {
@@ -227,6 +223,10 @@ func (h *Host) end(e life.Ending) {
 		return
 	}
 	c := h.circumstances(e)
+	if f := w.checker.FailedStop(chaosHost{h.m, h}, e); f != nil {
+		c.FailedStop = true
+		e.Failure = f
+	}
 	who := life.Subject{Boot: h.m.Boots(), Logged: w.status.logged}
 	if i := slices.IndexFunc(b.tasks, func(t *task) bool { c.Task = t.state(); return life.Judge(e, c).Skipped }); i >= 0 {
 		who.Task, who.Awaited = b.tasks[i].String(), b.tasks[i].kind == taskDo
@@ -239,6 +239,9 @@ func (h *Host) end(e life.Ending) {
 		who.ReplicaOf = w.hosts.firstReplica(h.name)
 	}
 	b.Finish(e, c)
+	if b.Verdict.Seed == life.Fails && e.Cause != life.Panicked { // a panic has failed as of its beginning
+		w.status.fail(*e.Failure)
+	}
 	unclean := e.Cause == life.Overdue || failed && e.Signal != h.server.StopSignal
 	h.lastExit = hook.Exit{At: w.sw.Elapsed(), Text: e.Text, Unclean: unclean && b.Stopping}
 	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
@@ -257,9 +260,9 @@ func (h *Host) end(e life.Ending) {
 	}
 	if !w.status.lingering {
 		b.Report(who, c)
-		if line := b.Blame(); line != "" {
-			w.out.Note(line)
-		}
+	}
+	if c.Late && b.Verdict.Seed >= life.Unexpected {
+		w.out.Note(afterCleanup)
 	}
 }
 
@@ -284,8 +287,6 @@ func (h *Host) down() {
 		w.faults.chaos.Exited(chaosHost{h.m, h})
 	}
 	if b.Restarting() {
-		w.watchesDials = true
-		w.sys.observeSockets()
 		w.sw.Schedule(&b.timer, w.sw.Now()+int64(h.service.Backoff()), fire(h.restartByItself))
 	}
 	for len(b.waits) > 0 {
@@ -320,84 +321,6 @@ func (h *Host) keepDown() {
 	}
 }
 
-// supervised implements [life.World].
-type supervised struct{ *World }
-
-func (w supervised) Faulty() bool {
-	diskFails := func(h *Host) bool { return hook.Of(h.m.Disk()).Faulty() }
-	if slices.ContainsFunc(w.faults.custom, (*custom.Fault).Active) {
-		return true
-	}
-	return w.faults.chaos.Faulty() || w.faults.injector.scripted && (hook.Of(w.net).Faulty() || slices.ContainsFunc(w.hosts, diskFails))
-}
-
-func (w supervised) Hiccups() uint64 {
-	if w.faults.chaos == nil {
-		return 0
-	}
-	return uint64(w.sw.Stalled()) + w.net.Total().Lost
-}
-
-// watchExcuses gives the supervisor what it needs to tell when a fault no longer excuses an exit.
-func (w *World) watchExcuses() {
-	w.sw.BeforeJump(func(to int64) { w.supervisor.Watch(time.Duration(to - sched.Epoch)) })
-	hook.Of(w.net).Stumbled = func(host string, opened time.Duration) {
-		h := w.hosts.lookup(host)
-		if h != nil {
-			h.current.Stumble(opened)
-		}
-	}
-}
-
-// socketCalled passes a call on a socket to the recorder, and a dial to the supervisor.
-func (h *Host) socketCalled(c *point.SocketCall) {
-	w := h.w
-	if w.recorder != nil {
-		w.recorder.Socket(h.name, c)
-	}
-	if w.watchesDials && c.Op == point.Connect {
-		if peer := w.hosts.lookup(hook.Of(w.net).HostAt(c.Remote.Addr())); peer != nil {
-			h.current.Dialed(peer.service)
-		}
-	}
-}
-
-// awaitRecovery blocks until all hosts have come back after Chaos. It is called outside kernel context.
-func (w *World) awaitRecovery() {
-	for deadline := w.sw.Elapsed() + life.Patience; !w.recovered(deadline); {
-		time.Sleep(100 * time.Millisecond) //dst:ignore wallclock virtual: it runs in a world
-	}
-}
-
-// recovered reports whether awaitRecovery is over, and then names the hosts that it gives up on.
-func (w *World) recovered(deadline time.Duration) bool {
-	sched.Enter()
-	defer sched.Leave()
-	if w.faults.chaos.Running() { // a later call
-		return true
-	} else if w.faults.custom.Busy() || w.sw.Elapsed() < deadline && w.supervisor.Pending() {
-		return false
-	}
-	for _, n := range w.supervisor.Missing() {
-		w.warn(n)
-		w.out.Note(n.Message) // a failure on another host may follow from it
-	}
-	return true
-}
-
-// concludeEndings reports the endings that the test has not examined, when the run is over.
-func (w *World) concludeEndings() {
-	failures, notices := w.supervisor.Conclude()
-	for _, f := range failures {
-		w.out.FailAt(f)
-	}
-	if len(w.out.Failures) == 0 {
-		for _, n := range notices {
-			w.warn(n)
-		}
-	}
-}
-
 // noteLostLock names a cause of hangs that the scheduler cannot rule out. It knows that a goroutine holds
 // a lock only from a call of Lock or RLock.
 func (s *status) noteLostLock() {
@@ -407,14 +330,6 @@ func (s *status) noteLostLock() {
 	if s.endedInStall && slices.ContainsFunc(s.w.out.Failures, hangs) {
 		s.w.out.Note("a process ended while a goroutine was stalled; a lock that the test shares stays locked if the process " +
 			"took it with TryLock or a channel, or blocked or used a file while it held the lock")
-	}
-}
-
-// suggestAllowPanics is called when a panic fails the seed. Some programs call panic in place of
-// os.Exit when they cannot reach a server, and a fault would have excused that exit.
-func (h *Host) suggestAllowPanics(e life.Ending) {
-	if cause.IsUnreachable(e.Text) && !e.RuntimeError && h.circumstances(e).Exposure >= life.Recovery {
-		h.w.out.Note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
 	}
 }
 
@@ -432,38 +347,15 @@ func (h *Host) lastOutput() (out life.Output) {
 	if n > 0 && h.server.Reason != nil {
 		out.Line = h.server.Reason(lines)
 		out.Words = cause.Gist(out.Line)
-		out.Quote = out.Line
 		out.Clause = fmt.Sprintf("; last output: %.300s", out.Line)
 	} else if n > 0 {
 		out.Line = lines[n-1]
 		out.Words = cause.LastWords(lines)
-		out.Quote = cmp.Or(errlog.Reason(lines[earlier:]), errlog.Quote(out.Line))
-		out.Clause = fmt.Sprintf("; last output: %.200q", out.Quote)
+		out.Clause = fmt.Sprintf("; last output: %.200q", cmp.Or(errlog.Reason(lines[earlier:]), errlog.Quote(out.Line)))
 		out.FormerClause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}
 	if n > 1 {
 		out.Tail = strings.Join(lines[max(0, n-10):], "\n")
 	}
 	return out
-}
-
-// shutdownHook is called by the net/http of simulation builds when the context of Server.Shutdown ends
-// before the requests do. See internal/seam/files/net/http.
-//
-//go:linkname shutdownHook
-var shutdownHook func() //nolint:unused // read by net/http
-
-func init() { shutdownHook = shutdownGaveUp }
-
-// shutdownGaveUp is called outside kernel context.
-func shutdownGaveUp() {
-	w := current.Load()
-	if w == nil || w.sw != sched.Current() {
-		return
-	}
-	sched.EnterCall()
-	defer sched.LeaveCall()
-	if h := hostOf(sched.CurrentProcess()); h != nil && h.current.OnGiveUp != nil {
-		h.current.OnGiveUp(event.Callers())
-	}
 }

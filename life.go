@@ -72,8 +72,8 @@ func (h *Host) scriptLoss(what string, lose func()) {
 
 // Stop ends the host's process as an operator does: it sends SIGTERM and waits
 // until the process has ended. A program that does not handle the signal ends at
-// once; one that is still there after its [Host.StopTimeout] is killed. An
-// error that main returns is no failure then. If the host is down, it stays down.
+// once; one that is still there after its [Host.StopTimeout] is killed. Only the check
+// [Stops] judges how it has ended. If the host is down, it stays down.
 //
 // A ready-made server gets the signal that its usual deployment sends, such as SIGINT for PostgreSQL.
 func (h *Host) Stop() {
@@ -108,25 +108,15 @@ func (h *Host) beginStop() *wait {
 // It is called in kernel context.
 func (h *Host) terminate() {
 	if b := h.current; !b.Stopping {
-		grace := h.grace()
+		grace, signal := h.grace(), life.SignalName(h.server.StopSignal)
 		b.Stopping = true
-		b.Disrupt()
+		b.Stop(h.server.StopSignal)
 		h.w.sw.Schedule(&b.timer, h.w.sw.Now()+int64(grace), fire(func() {
-			if b.Overdue != nil {
-				b.Overdue()
-			}
-			h.w.event(h, "has not ended %v after %s, and is killed", grace, h.stopSignalName())
-			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), grace)})
+			h.w.event(h, "has not ended %v after %s, and is killed", grace, signal)
+			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", signal, grace)})
 		}))
 	}
 	h.m.Process().Signal(h.server.StopSignal)
-}
-
-func (h *Host) stopSignalName() string {
-	if h.server.StopSignal == syscall.SIGINT {
-		return "SIGINT"
-	}
-	return "SIGTERM"
 }
 
 type fire func()
@@ -189,7 +179,6 @@ func (h *Host) Pause() {
 	defer sched.Leave()
 	if h.m.Process() != nil && h.w.sw.Injects(sched.ClassPause, func() string { return h.name + " was paused" }, h.name) {
 		h.w.event(h, "is paused")
-		h.current.Disrupt()
 		h.m.Pause()
 	}
 }
@@ -214,7 +203,6 @@ func (h *Host) resume() {
 func (h *Host) stopped(stop bool) {
 	if stop {
 		h.w.event(h, "is stopped by a signal")
-		h.current.Disrupt()
 	} else {
 		h.w.event(h, "resumes")
 	}
@@ -229,7 +217,7 @@ func (h *Host) stopped(stop bool) {
 // happens.
 //
 // An exit does not fail the seed if the signal itself ends the process, or if it comes within 30
-// seconds of SIGTERM, SIGINT or SIGQUIT.
+// seconds of SIGTERM, SIGINT or SIGQUIT. The check [Stops] judges such an exit as a stop.
 func (h *Host) Signal(sig syscall.Signal) {
 	h.w.in()
 	if running, _ := h.hasRun(); running && !h.scriptKill("received the signal \""+sig.String()+"\"", nil) {

@@ -69,7 +69,7 @@ func AllowCgo() Option { return func(c *config) { c.Cgo = true } }
 // goes on. That is for programs that are meant to crash, such as one that runs itself
 // as a child and looks at how it ends. Without it such an end fails the seed as well,
 // also that of a program given to [World.Program], since nothing else may tell that
-// it went wrong. It also allows the runtime errors that a server or a middleware recovers from.
+// it went wrong. It also allows the panics that a server or a middleware recovers from.
 func AllowPanics() Option { return func(c *config) { c.panic = true } }
 
 // AllowMissed lets a sweep end well though a Sometimes or Reached of package probe was true

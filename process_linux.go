@@ -93,13 +93,9 @@ func (s *system) observeFiles() {
 			h.disk.Call(c)
 		}
 	}
-	s.observeSockets()
-}
-
-func (s *system) observeSockets() {
 	s.k.ObserveSocket = func(m *sched.Machine, c *point.SocketCall) {
 		if h, ok := m.Owner.(*Host); ok {
-			h.socketCalled(c)
+			h.w.recorder.Socket(h.name, c)
 		}
 	}
 }
@@ -137,6 +133,7 @@ func (h *Host) start() *process {
 		Input:  h.input,
 		Output: func(fd int, at int64, line []byte) {
 			h.w.out.Journal.Output(at, h.name, fd, string(line))
+			h.w.panics.Wrote()
 			if h.w.out.Errors != nil {
 				h.w.out.Errors.Logged(h.name, h.current.pkg != nil && h.current.pkg.digest() == "", string(line))
 			}
@@ -202,7 +199,7 @@ func osExit(code int) {
 	}
 	const exited = "a deferred function then exited"
 	if err := kernel.Panicking(); err != nil && !w.config.panic {
-		w.status.failCaught(err, panics.Origin(), exited)
+		w.status.failCaught(panics.ValueOf(err), panics.Origin(), exited)
 		w.panics.End()
 	} else {
 		w.panics.Abandon(exited)

@@ -69,7 +69,6 @@ func (*system) Run(*process, string, *linked.Executable) error { return nil }
 
 func (*system) init(*World)                                {}
 func (*system) observeFiles()                              {}
-func (*system) observeSockets()                            {}
 func (*system) trackPoints(*track.Tracker)                 {}
 func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }

@@ -63,8 +63,8 @@ func (h *Host) embedding() *embedding {
 //	db := dst.Embed(w.Host("app"), func() (*bolt.DB, error) { return bolt.Open("/data.db", 0o600, nil) }, (*bolt.DB).Close)
 //
 // Each boot calls open. After SIGTERM, the host waits for the calls of [Embedded.Do] and then calls
-// stop, which may be nil. A crash calls nothing. An error of open fails the seed, unless a fault of the
-// disk excuses it. An error of stop fails the check [Stops].
+// stop, which may be nil. A crash calls nothing. An error of open fails the seed, unless a fault
+// excuses it: see [RestartOnFailure]. An error of stop fails the check [Stops].
 //
 // Embed blocks until open has returned. It panics if the host has a main already, or if open is nil.
 func Embed[T any](h *Host, open func() (T, error), stop func(T) error) *Embedded[T] {
@@ -82,7 +82,6 @@ func Embed[T any](h *Host, open func() (T, error), stop func(T) error) *Embedded
 		enter := func(phase embedPhase) {
 			in.update(func(s *embedding) {
 				s.place, s.main, s.phase, s.since = place, sched.CurrentGoroutine(), phase, h.w.sw.Elapsed()
-				in.boot.Opened = phase != opening
 			})
 		}
 		enter(opening)

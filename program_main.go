@@ -308,16 +308,15 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 	ending := life.Ending{Cause: life.Panicked, Code: code, Signal: sig, Text: what + ": " + crash.Message}
 	aborted := strings.HasPrefix(crash.Message, "SIGABRT") // C's way to stop on purpose
 	ending.RuntimeError = crash.Fatal && !aborted || panics.ClassOfText(crash.Message) != panics.Explicit
-	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
-		h.suggestAllowPanics(ending)
-		f := event.Failure{
-			Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
-			Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,
-		}
-		if !ending.RuntimeError {
-			panics.OmitLogger(&f)
-		}
-		w.status.fail(f)
+	ending.Failure = &event.Failure{
+		Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
+		Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,
+	}
+	if !ending.RuntimeError {
+		panics.OmitLogger(ending.Failure)
+	}
+	if h.failsByPanic(p, ending) {
+		w.status.fail(*ending.Failure)
 	}
 	if !p.Child() {
 		h.end(ending)

@@ -5,7 +5,6 @@ package dst
 import (
 	"cmp"
 	"fmt"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -98,8 +97,8 @@ func panicked(v any, fatal bool) {
 		w.status.stop()
 		leave(true)
 	}
-	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
-		h.suggestAllowPanics(ending)
+	ending.Failure = &failures[0]
+	if h.failsByPanic(p, ending) {
 		w.panics.Fail(failures...)
 	}
 	sched.Leave()
@@ -123,38 +122,60 @@ func panicked(v any, fatal bool) {
 	leave(true)
 }
 
-// recovered implements [kernel.OnRecovery]. It changes nothing in the run.
-func recovered(err runtime.Error, entry uintptr, skip int) {
+// recovered implements [kernel.OnRecovery]. It changes nothing in a run that passes.
+func recovered(value any, entry uintptr, skip int) {
 	w := current.Load()
-	if w == nil || w.sw != sched.Current() || w.config.panic && w.request.Recovered == nil {
+	if w == nil || w.sw != sched.Current() {
 		return
 	}
+	v := panics.ValueOf(value) // it belongs to the program, and not to the kernel
+	sched.EnterCall()
+	stack, caught := w.catches(v, entry, skip)
+	sched.LeaveCall()
+	if !caught {
+		return
+	}
+	v.Text = cmp.Or(panics.RecordMessage(value), fmt.Sprint(value))
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	class := panics.ClassOf(err)
-	if stack, ok := panics.Capture(entry, skip); ok && !stack.Intended(class) {
-		w.status.failCaught(err, stack.Program(), "recovered by "+stack.Guard().Func())
-	}
+	w.status.failCaught(v, stack.Program(), "recovered by "+stack.Guard().Func())
 }
 
-// failCaught fails the seed, once for each line, for a runtime error that the calling goroutine has
-// kept from ending its process as a panic. It is called in kernel context.
-func (s *status) failCaught(err runtime.Error, stack []event.Frame, how string) {
+// catches reports whether a recovery of the calling goroutine counts, and returns its stack. It is called in
+// kernel context.
+func (w *World) catches(v panics.Value, entry uintptr, skip int) (panics.Stack, bool) {
+	h, isExplicit := hostOf(sched.CurrentProcess()), v.Class == panics.Explicit
+	isAllowed := w.config.panic || h == nil || isExplicit && h.badDisk()
+	if w.request.Recovered != nil {
+		isAllowed = isExplicit
+	}
+	if isAllowed {
+		return panics.Stack{}, false
+	}
+	return w.panics.Caught(v, entry, skip)
+}
+
+// failCaught fails the seed, once for each line, for a panic that the calling goroutine has kept from
+// ending its process. It is called in kernel context.
+func (s *status) failCaught(v panics.Value, stack []event.Frame, how string) {
 	w := s.w
 	h := hostOf(sched.CurrentProcess())
-	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(err.Error()), Stack: stack, Place: event.Innermost(stack)}
+	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(v.Text), Stack: stack, Place: event.Innermost(stack)}
 	if w.request.Recovered != nil {
-		f.Message = err.Error()
+		f.Message = v.Text
 		w.request.Recovered(f)
 		return
+	}
+	if v.Class == panics.Explicit {
+		panics.OmitLogger(&f)
 	}
 	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Key() == f.Key() }) {
 		return
 	}
-	f.Message = fmt.Sprintf("%s panicked: %v (%s)", h.processName(currentProcess()), err, how)
+	f.Message = fmt.Sprintf("%s panicked: %s (%s)", h.processName(currentProcess()), v.Text, how)
 	f.Detail = cutStack(string(debug.Stack()))
 	w.panics.FailCaught(f)
-	w.out.Note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
+	w.out.Note("if " + h.name + " causes this panic on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
 }
 
 // processName names p, which is a process of the host or nil, in a failure. H is nil for the test.

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/script"
@@ -291,14 +290,14 @@ func (s *Scenario) SQLError(err SQLError) *Scenario {
 
 // Do calls f on a goroutine of the test's body, for any other fault. The host's call is suspended
 // until f returns, while all other goroutines keep running. Use [time.AfterFunc] for what is to
-// happen later. The test gets a notice if its body returns before f does.
+// happen later. If the body returns before f does, the run waits for f.
 func (s *Scenario) Do(f func()) *Scenario {
 	if f == nil {
 		panic("dst: Do: expected a function, found nil")
 	}
 	return s.choose("Do", point.Custom, func(*point.Step) {
 		s.state.Do = func() {
-			defer s.w.checks.begin(notice.OpenScenario)()
+			defer s.w.checks.begin()()
 			f()
 		}
 	})

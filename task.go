@@ -81,9 +81,6 @@ func (h *Host) spawn(t *task, f func()) {
 		t.goroutine = sched.CurrentGoroutine()
 		h.keepGivenFiles(t)
 		b.Began = b.Began || t.kind == taskMain || b.pkg == nil
-		if t.kind == taskGo && h.w.out.Returned {
-			h.startedLate = true
-		}
 		if t.kind == taskMain {
 			h.service.ReachedMain()
 		}

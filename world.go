@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/livelock"
 	"github.com/dstkit/dst/internal/check/panics"
@@ -62,8 +60,6 @@ type World struct {
 	panics     *panics.Tracker
 	probes     probes.Set
 	assertions assertions
-
-	watchesDials bool // from the first restart on, since it slows all calls on sockets
 }
 
 // current is the world that runs, if any: there is one at a time.
@@ -91,20 +87,20 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
 	w.net.Told = func(string, ...any) {} // a test may call it from the function that replaces it
 	hook.Of(w.sw).Violated = func(err error) { w.Failf("%v", err) }
-	w.supervisor.Excuses = how.Terms.Excuses
-	w.watchExcuses()
+	w.supervisor.Inexcusable = how.Terms.Inexcusable
 	w.sys.init(w)
 	w.random.init(w)
 	hook.Of(w.sw).Quirks = !c.noQuirks
-	if c.gc {
+	if c.gc || how.Terms.Finalizers {
 		w.sw.CollectGarbage()
 	}
 	limit := cmp.Or(how.Terms.Limit, c.limit, sched.DefaultLimit)
 	w.sw.SetLimit(limit)
-	w.panics = panics.NewTracker(adapter{w}, how, &w.out, limit, &a.rehearsals)
+	w.panics = panics.NewTracker(adapter{w}, how, &w.out, &a.rehearsals)
 	w.faults.scenarios = script.New(adapter{w}, w.net, how, &w.out)
 	w.checker = workload.New(adapter{w}, w.net, how, &w.out)
 	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.faults.scenarios, c.allowedFunctions(), limit
+	w.checker.Collects = c.gc || how.Terms.Finalizers
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {
 			panic("dst: " + err.Error()) // the name was checked
@@ -134,27 +130,19 @@ func (w *World) main(body func(*World)) {
 	}
 	defer w.status.awaitEnd() // after t.Fatal too
 	body(w)
+	sched.Enter()
+	w.status.cleanedUp = true
+	sched.Leave()
 	w.checks.final()
 	sched.Enter()
 	w.out.Returned, w.status.over = !w.status.lingering, true
 	w.sw.EndStalls()
-	if w.request.Returned != nil {
-		w.request.Returned()
-	}
 	sched.Leave()
 	w.sw.Settle(settleSteps)
+	w.checks.awaitStarts()
 	sched.Enter()
 	defer sched.Leave()
-	if w.request.Returned != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.startedLate }) {
-		w.request.Returned()
-	}
-	for _, h := range w.hosts {
-		if slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.kind == taskGo && t.goroutine == 0 }) {
-			w.warn(notice.UnstartedGo.With())
-		}
-	}
 	livelock.NoticeSpin(&w.out)
-	w.checks.noticeOpen()
 }
 
 // conclude adds what is known only after the run, which ended with err.
@@ -175,7 +163,9 @@ func (w *World) conclude(err error) {
 		w.assertions.conclude()
 	}
 	w.checker.ConcludeOracles()
-	w.concludeEndings()
+	for _, f := range w.supervisor.Conclude() {
+		w.out.FailAt(f)
+	}
 	w.faults.chaos.Tally(&w.out.Faults)
 	if len(hook.Of(w.sw).PowerLosses) > 0 {
 		w.out.Faults.Scripted |= point.LostData &^ w.out.Faults.Families
@@ -195,8 +185,7 @@ func (w *World) conclude(err error) {
 }
 
 // settleSteps bounds for how long hosts go on when body has returned: until they wait, so
-// that one which computes without an end is found. Other failures then count only if they
-// come from a probe, or from a host on which a function passed to Host.Go had yet to start.
+// that one which computes without an end is found.
 const settleSteps = 1000
 
 // in panics unless the calling goroutine is one of the world.

@@ -2,7 +2,6 @@ package dst
 
 import (
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
@@ -25,13 +24,12 @@ func (a adapter) Warn(n notice.Notice)            { a.w.warn(n) }
 func (a adapter) Note(text string)                { a.w.out.Note(text) }
 func (a adapter) Probe(site trial.Site, ok bool)  { a.w.probes.Reach(site, ok) }
 func (a adapter) Fail(f event.Failure)            { a.w.status.fail(f) }
-func (a adapter) Failed() bool                    { return a.w.status.failed }
-func (a adapter) InScript() bool                  { return inScript() }
-func (a adapter) InOperation() bool               { return inOperation() }
+func (a adapter) Failed() bool                    { return a.w.hasFailed() }
 func (a adapter) Stop()                           { a.w.status.stop() }
 func (a adapter) Go(f func())                     { a.w.body.Go(f) }
 func (a adapter) HealAll()                        { a.w.HealAll() }
 func (a adapter) AwaitRecovery()                  { a.w.awaitRecovery() }
+func (a adapter) AwaitReturns()                   { a.w.awaitReturns() }
 func (a adapter) Recorder() *record.Recorder      { return a.w.recorder }
 
 func (a adapter) Chaos() *chaos.Engine     { return a.w.faults.chaos }
@@ -46,7 +44,8 @@ func (a adapter) ChaosEnded() {
 }
 
 func (a adapter) FaultBegan(f chaos.Fault) {
-	a.w.supervisor.Fault(false)
+	lasts := func() bool { return a.w.faults.chaos.InEffect(f.Number) }
+	a.w.supervisor.Fault(life.Fault{Class: f.Class, Hosts: f.Hosts, Slows: f.Slows, Lasts: lasts})
 	a.w.checker.ChaosFault()
 	a.w.out.NoteFault()
 	if r := a.w.recorder; r != nil {
@@ -55,7 +54,7 @@ func (a adapter) FaultBegan(f chaos.Fault) {
 }
 
 func (a adapter) FaultEnded(number int) {
-	a.w.supervisor.Aftermath()
+	a.w.supervisor.Observe()
 	if r := a.w.recorder; r != nil {
 		r.Fault(number).End = a.w.sw.Elapsed()
 	}
@@ -174,7 +173,7 @@ func (c chaosHost) Zone() string      { return c.h.zone }
 func (c chaosHost) Managed() bool     { return c.h.server.Managed }
 func (c chaosHost) MayLoseDisk() bool { return c.h.diskGuard == nil || c.h.diskGuard.MayLose() }
 
-func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
+func (c chaosHost) StopSignal() string { return life.SignalName(c.h.server.StopSignal) }
 
 func (c chaosHost) SetStalls(on bool) { c.scheduled().SetStalls(on) }
 func (c chaosHost) WatchLines(everyVisit bool) {
@@ -188,14 +187,13 @@ func (c chaosHost) scheduled() *sched.Machine {
 
 func (c chaosHost) Life() *life.Process             { return c.h.current.Process }
 func (c chaosHost) Installed() bool                 { return c.h.current.pkg != nil && c.h.current.pkg.installed }
+func (c chaosHost) OnBadDisk() bool                 { return c.h.service.OnBadDisk() }
 func (c chaosHost) Stop()                           { c.h.Stop() }
 func (c chaosHost) Log(line string)                 { c.h.w.log(c.h, line) }
 func (c chaosHost) Logf(format string, args ...any) { c.h.w.event(c.h, format, args...) }
 func (c chaosHost) LastOutput() life.Output         { return c.h.lastOutput() }
 
-func (c chaosHost) StopPolicy() (syscall.Signal, time.Duration) {
-	return c.h.server.StopSignal, c.h.grace()
-}
+func (c chaosHost) StopTimeout() time.Duration { return c.h.grace() }
 
 func (c chaosHost) UnderTest() workload.Process {
 	if !c.h.underTest() {
@@ -212,8 +210,10 @@ func (c chaosHost) Tasks() map[uint32]bool {
 	return tasks
 }
 
-func (c chaosHost) MainGoroutine() uint32 {
-	for _, t := range c.h.current.tasks {
+func (c chaosHost) MainGoroutine() uint32 { return c.h.mainGoroutine() }
+
+func (h *Host) mainGoroutine() uint32 {
+	for _, t := range h.current.tasks {
 		if t.kind == taskMain {
 			return t.goroutine
 		}

@@ -110,6 +110,11 @@ func New(seed uint64) *World {
 // SetLimit sets the virtual time after which a run is stopped.
 func (w *World) SetLimit(d time.Duration) { w.limit = min(Epoch, lastTime-int64(d)) + int64(d) }
 
+// ExtendLimit moves that limit, if necessary, so that the run may go on for d.
+func (w *World) ExtendLimit(d time.Duration) {
+	w.limit = max(w.limit, min(w.Now(), lastTime-int64(d))+int64(d))
+}
+
 // Seed returns the seed that the world was made with.
 func (w *World) Seed() uint64 { return w.seed }
 

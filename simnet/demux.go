@@ -134,6 +134,7 @@ func (u *UDP) enqueue(p *Datagram) {
 	u.rmem += p.truesize
 	p.Drops = uint32(u.drops)
 	u.s.c.InDatagrams++
+	u.s.noteDatagramFrom(p.src.Addr())
 	p.From, p.To = p.src, p.dst
 	if u.v6 {
 		p.From, p.To = u.form(p.src), u.form(p.dst)

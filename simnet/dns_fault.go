@@ -192,6 +192,7 @@ func (d *DNS) respond(query []byte, host string, tcp bool) (answer []byte, delay
 	kind := DNSRight
 	if fault != nil {
 		d.counters.Faults++
+		d.n.noteHindrance(d.n.byName[host], d.server.stack)
 		if kind = fault.Answer; fault.Delay != nil {
 			delay = draw(fault.Delay, d.on(host))
 		}

@@ -23,8 +23,6 @@ type hooks struct {
 
 	Silenced func(*Connection) // called when a fault starts to discard its segments
 
-	Stumbled func(host string, opened time.Duration) // called when a program uses a broken connection
-
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 
 	LabelRule func(n *Network, name, label string) // set by the network: names a rule in the log
@@ -35,7 +33,6 @@ type hooks struct {
 	Breaker  func(*Connection) (rule string, client, server bool) // see [Connection.breaker]
 	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
 	GiveUp   func(horizon time.Duration)                          // see [Network.giveUp]
-	Stranded func(*Stack)                                         // see [Stack.stranded]
 	Rally    func() hook.Rally                                    // see [Network.topRally]
 
 	Speedup hook.Speedup
@@ -89,7 +86,6 @@ func (n *Network) setHooks() {
 	own.ResetClient, own.Broken, own.Retrying, own.GiveUp = (*Connection).resetClient, (*TCP).broken, n.retrying, n.giveUp
 	own.Breaker = (*Connection).breaker
 	own.SetZoneLink = n.setZoneLink
-	own.Stranded = (*Stack).stranded
 	own.Rally = n.topRally
 	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {

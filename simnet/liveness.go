@@ -8,23 +8,6 @@ func (t *TCP) broken() bool {
 	return c != nil && t.state != synSent && (t.PeerClosed() || c.verdict != Pass || !c.usedBy(c.client) || !c.usedBy(c.server))
 }
 
-// noteUse is called when the program reads, writes or closes t.
-func (t *TCP) noteUse() {
-	if t.broken() && t.s.n.own().Stumbled != nil {
-		t.s.n.own().Stumbled(t.s.name, t.conn.opened)
-	}
-}
-
-// stranded calls the hook Stumbled for the connections that are broken but still look healthy. The
-// program may have been waiting on them without a call.
-func (s *Stack) stranded() {
-	for t := s.sockets.first; t != nil; t = t.nextSock {
-		if !t.dead() && !t.PeerClosed() {
-			t.noteUse()
-		}
-	}
-}
-
 // breaker returns the rule of the fault that has hit c, which may be nil, or "". It also reports
 // which ends have not noticed that the fault discards their segments.
 func (c *Connection) breaker() (rule string, client, server bool) {

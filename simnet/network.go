@@ -281,6 +281,9 @@ func (n *Network) note(what Verb, from, to *Stack, p *Datagram) {
 		t = to.ID()
 	}
 	n.w.Note(sched.KindPacket, f, uint64(what)<<56|uint64(p.proto)<<48|uint64(t)<<24|uint64(len(p.Payload)))
+	if what != Sent && what != Delivered {
+		n.noteFate(what, p)
+	}
 	if n.Trace != nil || n.observesPackets() {
 		n.tellPacket(what, from, to, p)
 	}

@@ -86,6 +86,7 @@ func (s *Stack) route(dst, src netip.Addr, oif int) (r route, errno syscall.Errn
 		r.local = true
 		ethAddr = loAddr
 	} else if !s.up {
+		s.n.noteHindrance(s, s.peerAt(dst))
 		return r, syscall.ENETUNREACH
 	} else if fromLo {
 		return r, syscall.EINVAL // a loopback source may not leave the host

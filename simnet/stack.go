@@ -36,6 +36,7 @@ type Stack struct {
 	waiting     *TCP        // connections in TIME_WAIT, oldest first, joined by wnext
 	waitingLast *TCP
 	c           HostCounters
+	contacts    []contact // of the current process; see contact
 }
 
 // An Iface is one network interface of a host.
@@ -144,6 +145,7 @@ func (s *Stack) InterfaceByName(name string) int {
 // close(2): their peers see FIN, or RST if the program had not read everything.
 func (s *Stack) Reset() {
 	s.life++
+	s.contacts = s.contacts[:0]
 	for _, first := range s.udp {
 		for u := first; u != nil; u = u.next {
 			u.purge()

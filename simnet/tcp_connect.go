@@ -31,6 +31,7 @@ func (t *TCP) Connect(to netip.AddrPort) syscall.Errno {
 		t.connecting, t.linked = false, true
 		return 0
 	}
+	t.s.noteDial(netip.AddrPortFrom(a, to.Port()))
 	r, errno := t.resolve(a)
 	if errno != 0 {
 		return errno
@@ -203,7 +204,6 @@ func (t *TCP) Close() {
 		t.closed = true
 		return
 	}
-	t.noteUse()
 	n := t.s.n
 	n.tcpEnter()
 	t.close()

@@ -60,7 +60,6 @@ func (t *TCP) autotune() {
 // [sched.CopyIn], so it may be the program's memory. With more (MSG_MORE, and
 // all but the last piece of a writev) a segment that is not full waits.
 func (t *TCP) Send(payload []byte, more bool) (int, syscall.Errno) {
-	t.noteUse()
 	if t.dead() {
 		return 0, syscall.EBADF
 	}

@@ -53,7 +53,6 @@ func (t *TCP) window() int {
 // Recv is recvmsg(2): 0 and no error is the end of the stream. The bytes are
 // copied with [sched.CopyOut]. With peek they stay.
 func (t *TCP) Recv(buf []byte, peek bool) (int, syscall.Errno) {
-	t.noteUse()
 	switch {
 	case t.dead():
 		return 0, syscall.EBADF

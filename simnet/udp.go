@@ -362,6 +362,7 @@ func (u *UDP) resolve(a, src netip.Addr, oif int) (r route, errno syscall.Errno)
 	} else if oif == 0 {
 		oif = u.unicastIf
 	}
+	u.s.noteDatagramTo(a)
 	return u.s.route(a, src, oif)
 }
 

@@ -93,7 +93,9 @@ func (p *Process) routeUnix(c *Call, u *unixSock, name string) (*unixSock, sysca
 		return nil, blocked
 	case m == nil:
 		return nil, errno
-	case m.first == nil:
+	}
+	p.stack.DependOn(m.stack)
+	if m.first == nil {
 		return nil, syscall.ECONNREFUSED
 	}
 	return m.first.findUnix(u.kind, end.Path+"\x00")

@@ -19,6 +19,6 @@ func rtSetPrint(f func(text []byte))                                    {}
 func rtAllowC()                                                         {}
 func rtSetShortcuts(netShortcuts)                                       {}
 
-func rtSetRecovered(func(runtime.Error, uintptr, int)) {}
+func rtSetRecovered(func(any, uintptr, int)) {}
 func rtSetStageHook(func(PanicStage, any))             {}
 func rtPanicking() runtime.Error                       { return nil }

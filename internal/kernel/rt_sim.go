@@ -12,7 +12,7 @@ import (
 // file sim.s is what allows declarations without a body.
 
 func rtSetHooks(onPanic func(v any, fatal bool), onExit func(code int))
-func rtSetRecovered(f func(err runtime.Error, entry uintptr, skip int))
+func rtSetRecovered(f func(value any, entry uintptr, skip int))
 func rtSetStageHook(f func(stage PanicStage, value any))
 func rtPanicking() runtime.Error
 func rtSetTraps(traps *trapTable)

@@ -3,6 +3,6 @@ package seam
 // httpPatch reports a graceful shutdown that gives up, whose error most programs only log.
 func httpPatch() Patch {
 	return Patch{File: "net/http/server.go", Edits: []Edit{
-		{In: "func (s *Server) Shutdown(", Find: "\t\t\treturn ctx.Err()\n", Replace: "\t\t\tif dstGaveUp != nil {\n\t\t\t\tdstGaveUp()\n\t\t\t}\n$0"},
+		{In: "func (s *Server) Shutdown(", Find: "\t\t\treturn ctx.Err()\n", Replace: "\t\t\ts.dstReportTimeout()\n$0"},
 	}}
 }

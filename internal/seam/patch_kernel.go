@@ -54,12 +54,6 @@ func kernelPatches() []Patch {
 		}},
 		{File: "internal/poll/fd_unix.go", Edits: []Edit{
 			{In: "func (fd *FD) Init(", Find: "\tfd.SysFile.init()\n", Replace: "$0\tdstWrapped(fd)\n"},
-			{In: "func (fd *FD) Close(", Find: "\tfd.pd.evict()\n", Replace: "\tdstClosing(fd)\n$0"},
-		}},
-		{File: "internal/poll/fd_mutex.go", Edits: []Edit{
-			{Find: "func (fd *FD) incref() error {\n", Replace: "$0\tdstUsing(fd)\n"},
-			{Find: "func (fd *FD) readLock() error {\n", Replace: "$0\tdstUsing(fd)\n"},
-			{Find: "func (fd *FD) writeLock() error {\n", Replace: "$0\tdstUsing(fd)\n"},
 		}},
 		{File: "internal/poll/fd_poll_runtime.go", Edits: []Edit{
 			{In: "func (pd *pollDesc) init(", Find: "runtime_pollOpen(", Replace: "dstPollOpen("},

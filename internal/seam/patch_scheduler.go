@@ -94,10 +94,6 @@ func schedulerPatches() []Patch {
 			{In: "func chanrecv(", Find: "\tif c.timer != nil {\n\t\tc.timer.maybeRunChan(c)\n", Replace: "\tif c.closed != 0 && c.qcount == 0 {\n\t\tdstDrained(dstDrainedReceive)\n\t}\n$0"},
 			{In: "func closechan(", Find: "\tif c.bubble != nil && getg().bubble != c.bubble {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstClose, false)\n\t}\n$0"},
 		}},
-		{File: "context/context.go", Edits: []Edit{
-			{In: "func (c *cancelCtx) cancel(", Find: "\tc.cause = cause\n", Replace: "$0\tc.dstReport(dstAccessCancel)\n"},
-			{In: "func (c *cancelCtx) Err(", Find: "\t\t<-c.Done()\n", Replace: "$0\t\tc.dstReport(dstAccessCanceled)\n"},
-		}},
 		{File: "runtime/sema.go", Edits: []Edit{
 			// The runtime's own semaphores are not the program's.
 			{In: "func semacquire(", Find: "waitReasonSemacquire", Replace: "waitReasonStoppingTheWorld"},

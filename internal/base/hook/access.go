@@ -13,17 +13,6 @@ const (
 	AccessAtomic  Access = 1 // or a method of package sync that never blocks
 	AccessWait    Access = 2 // for a WaitGroup, Cond or Once
 	AccessLock    Access = 3
-	AccessSend    Access = 6 // a select has an access for each case
+	AccessSend    Access = 6 // or a close; a select has an access for each case
 	AccessReceive Access = 7
-	AccessClose   Access = 8 // of a channel
-
-	// The object of these is a file or a socket. A later one may have the same.
-	AccessOpenFile  Access = 9
-	AccessCloseFile Access = 10
-	AccessUseFile   Access = 11
-	AccessUseSocket Access = 12
-
-	// The object of these is a context. A later one may have the same.
-	AccessCancel   Access = 13
-	AccessCanceled Access = 14 // its Err returns an error
 )

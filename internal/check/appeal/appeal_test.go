@@ -32,7 +32,8 @@ type example struct {
 var (
 	wrong   = event.Failure{Kind: event.FailedCheck, Message: "wrong", At: time.Minute}
 	stall   = event.Failure{Kind: event.TimedOut, Message: "stall", At: time.Minute}
-	expired = event.Failure{Kind: event.TimedOut, Message: "expired", At: time.Minute, Waited: time.Second}
+	expired = event.Failure{Kind: event.TimedOut, Name: "goal", Message: "expired", At: time.Minute, Waited: time.Second}
+	leak    = event.Failure{Kind: event.Leak, Message: "leak", At: time.Minute, Goroutine: 1}
 	badStop = event.Failure{Kind: event.EarlyExit, Message: "stop", Host: "a"}
 	failing = event.Failure{Kind: event.TimedOut, Message: "failing", Check: "failing", At: time.Minute}
 
@@ -40,7 +41,7 @@ var (
 	lasting  = &trial.LastingError{Symptom: recovery.Symptom{Error: conflict}, Failure: failing}
 	narrowed = []trial.NarrowedMix{{Workload: 1, Subset: `"get"`, Counted: true}}
 	repeated = trial.CheckFacts{RepeatedAt: time.Second}
-	loaded   = trial.Period{To: time.Hour}
+	lastStop = trial.CheckFacts{FailedStop: &badStop, Stopped: []string{"b"}}
 
 	usual = hook.Pace{Steps: busySteps, Window: window}
 	busy  = evidence{
@@ -97,27 +98,20 @@ var examples = []example{{
 	appeal: "busy test", name: "work",
 	run: inFull, setup: busyNorm, control: bodySteps(2_000_000),
 }, {
-	appeal: "late exit", name: "only after a fault",
-	run: exited(life.Exits{Doubtful: []string{"a"}}, wrong), control: always(evidence{}),
-	want: under(trial.Terms{Excuses: life.Excuses{Lenient: true}}),
-}, {
-	appeal: "late exit", name: "also without faults",
-	run: exited(life.Exits{Doubtful: []string{"a"}}, wrong), control: always(exited(life.Exits{FailedLate: []string{"a"}})),
-}, {
 	appeal: "unprovoked exit", name: "also without faults",
 	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(exited(life.Exits{Unprovoked: []life.Exit{{}}})),
-	want: under(trial.Terms{Excuses: life.Excuses{Inexcusable: []life.Exit{{}}}}),
+	want: under(trial.Terms{Inexcusable: []life.Exit{{}}}),
 }, {
 	appeal: "unprovoked exit", name: "only after a fault",
 	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(evidence{}),
 }, {
 	appeal: "usual traffic", name: "as loud without faults",
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 60}}}),
-	want: under(trial.Terms{Replaces: "stall", Quiet: hook.AllowNoise}), notice: notice.NotQuiet,
+	want: under(trial.Terms{Quiet: hook.AllowNoise}), notice: notice.NotQuiet,
 }, {
 	appeal: "usual traffic", name: "the new cluster is as loud at times",
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{MaxPackets: 100}}}),
-	want: under(trial.Terms{Replaces: "stall", Quiet: hook.AllowNoise}),
+	want: under(trial.Terms{Quiet: hook.AllowNoise}),
 }, {
 	appeal: "usual traffic", name: "another failure during the wait",
 	run: evidence{failed: true, failures: []event.Failure{wrong}, Facts: loud.Facts},
@@ -125,79 +119,61 @@ var examples = []example{{
 	appeal: "usual traffic", name: "quiet without faults",
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 40}}}),
 }, {
-	appeal: "stop order", name: "after another host",
-	run:  checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
-	want: under(trial.Terms{Replaces: "stop", StopsFirst: "a", StopsWell: []string{""}}), notice: notice.StopOrder,
+	appeal: "stop order", name: "only after another host",
+	run: checked(lastStop, badStop), control: always(evidence{}),
+	want: under(trial.Terms{Spared: []string{"a"}}),
+}, {
+	appeal: "stop order", name: "also without the other stops",
+	run: checked(lastStop, badStop), control: always(checked(trial.CheckFacts{FailedStop: &badStop}, badStop)),
 }, {
 	appeal: "stop order", name: "as the first",
-	in: *under(trial.Terms{StopsFirst: "a"}), run: checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
+	run: checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
 }, {
-	appeal: "restart by NoLeaks", name: "a failure after it",
-	run:  checked(trial.CheckFacts{RestartedAt: time.Second}, wrong),
-	want: under(trial.Terms{Replaces: "wrong", NoRestarts: true}),
+	appeal: "finalizers", name: "they end the goroutines",
+	run: checked(trial.CheckFacts{}, leak), control: always(evidence{}),
+	want: under(trial.Terms{Finalizers: true}),
 }, {
-	appeal: "restart by NoLeaks", name: "a failure before it",
-	run: checked(trial.CheckFacts{RestartedAt: time.Hour}, wrong),
+	appeal: "finalizers", name: "the goroutines stay",
+	run: checked(trial.CheckFacts{}, leak), control: always(checked(trial.CheckFacts{}, leak)),
 }, {
 	appeal: "repetition by NoLeaks", name: "a failure in it",
-	run: checked(repeated, wrong), control: always(checked(repeated, wrong)),
+	run:   checked(repeated, wrong),
 	notes: 1,
 }, {
-	appeal: "repetition by NoLeaks", name: "the test has closed what it needs",
-	run: checked(repeated, wrong), control: always(checked(trial.CheckFacts{TornDown: true}, wrong)),
-	want: under(trial.Terms{Replaces: "wrong", NoRepetitions: true}), notice: notice.LeakOrPool,
-}, {
-	appeal: "repetition by NoLeaks", name: "it has used up the run's time",
-	run:  checked(repeated, event.Failure{Kind: event.Hang, Message: "limit", At: time.Hour, Waited: time.Hour}),
-	want: under(trial.Terms{Replaces: "limit", NoRepetitions: true}), notice: notice.LeakOrPool,
+	appeal: "repetition by NoLeaks", name: "it has exceeded a limit",
+	run:  checked(repeated, event.Failure{Kind: event.Runaway, Message: "limit", At: time.Hour}),
+	want: under(trial.Terms{NoRepetitions: true}), notice: notice.LeakNotRepeated,
 }, {
 	appeal: "repetition by NoLeaks", name: "it has imitated the test's faults",
-	run: checked(trial.CheckFacts{RepeatedAt: time.Second, UntimelyFaults: true}, wrong), control: always(checked(repeated, wrong)),
-	want: under(trial.Terms{Replaces: "wrong", CalmRepetitions: true}), notice: notice.LeakOrPool,
+	run:  checked(trial.CheckFacts{RepeatedAt: time.Second, UntimelyFaults: true}, wrong),
+	want: under(trial.Terms{CalmRepetitions: true}),
 }, {
 	appeal: "repetition by NoLeaks", name: "the leak itself",
-	run: checked(trial.CheckFacts{RepeatedAt: time.Second}, event.Failure{Kind: event.Leak, At: time.Minute}),
+	run: checked(repeated, leak),
 }, {
 	appeal: "narrowed mix", name: "the subset stalls without faults",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{}, stall)),
-	want: under(trial.Terms{Replaces: "stall", FullMix: true}), notice: notice.NarrowedMix,
+	want: under(trial.Terms{FullMix: true}),
 }, {
 	appeal: "narrowed mix", name: "the other operations end the wait",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(),
-	want: under(trial.Terms{Replaces: "expired", FullMix: true}), notice: notice.NarrowedMix,
+	want: under(trial.Terms{FullMix: true}),
 }, {
 	appeal: "narrowed mix", name: "the wait outlasts the other operations",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(expired),
-	want: under(trial.Terms{Replaces: "expired", FullMix: true}), notice: notice.StuckAfterMix,
-}, {
-	appeal: "narrowed mix", name: "it does so only after faults",
-	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired),
-	control: func(in trial.Input) evidence {
-		if in.Terms.FaultFree && in.Terms.Alone == 0 {
-			return checked(trial.CheckFacts{Complete: true})
-		}
-		return resumed(expired)(in)
-	},
 	notes: 1,
 }, {
 	appeal: "narrowed mix", name: "another deadline ends the longer wait",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(stall),
-	want: under(trial.Terms{Replaces: "expired", FullMix: true}), notice: notice.NarrowedMix,
+	want: under(trial.Terms{FullMix: true}),
 }, {
 	appeal: "narrowed mix", name: "the subset works without faults",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{Complete: true})),
 }, {
-	appeal: "used-up stock", name: "also without faults",
-	run: checked(trial.CheckFacts{Faulted: true, Loaded: loaded}, failing), control: always(checked(trial.CheckFacts{}, failing)),
-	notes: 1,
-}, {
-	appeal: "used-up stock", name: "only after a fault",
-	run: checked(trial.CheckFacts{Faulted: true, Loaded: loaded}, failing), control: always(evidence{}),
-}, {
 	appeal: "usual error", name: "also without faults",
 	run:     checked(trial.CheckFacts{Lasting: lasting}, failing),
 	control: always(checked(trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: true}})),
-	want:    under(trial.Terms{Replaces: "failing", Usual: recovery.Errors{conflict: true}}),
+	want:    under(trial.Terms{Usual: recovery.Errors{conflict: true}}),
 }, {
 	appeal: "usual error", name: "only after a fault",
 	run: checked(trial.CheckFacts{Lasting: lasting}, failing), control: always(checked(trial.CheckFacts{Complete: true})),
@@ -254,7 +230,7 @@ func always(e evidence) func(trial.Input) evidence {
 // resumed returns control runs that stall, except that the one with resumed mixes has these failures.
 func resumed(failures ...event.Failure) func(trial.Input) evidence {
 	return func(in trial.Input) evidence {
-		if in.Terms.ResumeMixes {
+		if in.Terms.MakesUp {
 			return checked(trial.CheckFacts{Resumed: true, GoalReached: len(failures) == 0}, failures...)
 		}
 		return checked(trial.CheckFacts{}, stall)
@@ -333,28 +309,30 @@ func TestEachAppealHasTwins(t *testing.T) {
 	}
 }
 
-// lateExits runs a program whose exit needs the appeal "late exit", and counts its control runs.
-type lateExits struct {
+// usualErrors runs a program whose errors need the appeal "usual error", and counts its control runs.
+type usualErrors struct {
 	controls []trial.Input
 	abandon  bool
 }
 
-func (*lateExits) run(seed uint64, r trial.Request) *trial.Outcome {
+func (*usualErrors) run(seed uint64, r trial.Request) *trial.Outcome {
 	o := &trial.Outcome{World: sched.New(seed)}
-	if !r.Terms.Excuses.Lenient {
-		o.Failures = []event.Failure{wrong}
-		o.Exits.Doubtful = []string{"a"}
+	if !r.Terms.Usual[conflict] {
+		o.Failures = []event.Failure{failing}
+		o.Checks.Lasting = lasting
 	}
 	return o
 }
 
-func (l *lateExits) control(seed uint64, r trial.Request) *trial.Outcome {
+func (l *usualErrors) control(seed uint64, r trial.Request) *trial.Outcome {
 	l.controls = append(l.controls, r.Input)
-	return &trial.Outcome{World: sched.New(seed), Abandoned: l.abandon}
+	o := &trial.Outcome{World: sched.New(seed), Abandoned: l.abandon}
+	o.Checks = trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: true}}
+	return o
 }
 
 func TestRerunsShareControlRuns(t *testing.T) {
-	var l lateExits
+	var l usualErrors
 	s := Settler{Control: l.control}
 	for salt := range uint64(3) {
 		if s.Settle(7, trial.Request{Input: trial.Input{Plan: &sched.Plan{Salt: salt}}}, l.run).Failed() {
@@ -371,7 +349,7 @@ func TestRerunsShareControlRuns(t *testing.T) {
 }
 
 func TestAbandonedControlRunDecidesNothing(t *testing.T) {
-	l := lateExits{abandon: true}
+	l := usualErrors{abandon: true}
 	s := Settler{Control: l.control}
 	r := trial.Request{Input: trial.Input{Timeout: time.Second}}
 	if got := s.Settle(7, r, l.run).Summary(); got.Passed || got.Message != "" {
@@ -387,7 +365,7 @@ func TestAbandonedControlRunDecidesNothing(t *testing.T) {
 }
 
 func TestEndlessAppealIsAnError(t *testing.T) {
-	var l lateExits
+	var l usualErrors
 	s := Settler{Control: l.control}
 	ignoresTerms := func(seed uint64, _ trial.Request) *trial.Outcome { return l.run(seed, trial.Request{}) }
 	failures := s.Settle(7, trial.Request{}, ignoresTerms).Failures

@@ -8,28 +8,12 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// lateExit is for exits that come too long after a fault to be excused, although it may have caused
-// them. They stand if the host also exits without faults. Otherwise the fault excuses them.
-func lateExit(h *hearing) *trial.Input {
-	doubtful := h.run.Exits.Doubtful
-	if !h.run.failed || len(doubtful) == 0 {
-		return nil
-	}
-	failedLate := h.consult(undisturbed(h.in)).Exits.FailedLate
-	if slices.ContainsFunc(doubtful, func(host string) bool { return slices.Contains(failedLate, host) }) {
-		return nil
-	}
-	terms := h.in.Terms
-	terms.Excuses.Lenient = true
-	return h.under(terms)
-}
-
 // unprovokedExit is for the exits that a fault has excused. If the program exits in the same way
 // without faults, nothing excuses them.
 func unprovokedExit(h *hearing) *trial.Input {
 	excused := h.run.Exits.Excused
 	passedWithExcuse := !h.run.failed && len(excused) > 0
-	isStrict := len(h.in.Terms.Excuses.Inexcusable) > 0
+	isStrict := len(h.in.Terms.Inexcusable) > 0
 	if !passedWithExcuse || isStrict || h.Tool {
 		return nil
 	}
@@ -41,7 +25,7 @@ func unprovokedExit(h *hearing) *trial.Input {
 		return nil
 	}
 	terms := h.in.Terms
-	terms.Excuses.Inexcusable = unprovoked
+	terms.Inexcusable = unprovoked
 	return h.under(terms)
 }
 

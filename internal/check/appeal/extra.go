@@ -21,7 +21,7 @@ type extra struct {
 
 // noteControl keeps a control run that has failed.
 func (h *hearing) noteControl(in trial.Input, run evidence) {
-	if !run.failed || in.Terms.WatchTeardown {
+	if !run.failed {
 		return
 	}
 	x := extra{in: in, run: run, least: event.GradeCheck, about: "with further operations"}
@@ -58,15 +58,6 @@ func (x *extra) counting(failures []event.Failure) []event.Failure {
 	})
 }
 
-// isTornDown reports whether a run fails because the test has closed what further operations need.
-func (h *hearing) isTornDown(in trial.Input) bool { return h.teardown(in).TornDown }
-
-// teardown returns the facts of a run that also watches what the test closes.
-func (h *hearing) teardown(in trial.Input) trial.CheckFacts {
-	in.Terms.WatchTeardown = true
-	return h.consult(in).Checks
-}
-
 // hearExtras returns the first extra run with a failure that counts, if the seed's own run has passed.
 // Otherwise it mentions the failures that the seed's own run lacks.
 func (h *hearing) hearExtras() *extra {
@@ -75,8 +66,7 @@ func (h *hearing) hearExtras() *extra {
 		if len(failures) == 0 {
 			continue
 		}
-		isSame := func(f event.Failure) bool { return f.Key() == failures[0].Key() }
-		if slices.ContainsFunc(h.run.failures, isSame) || x.run.Checks.Extended() && h.isTornDown(x.in) {
+		if h.run.has(failures[0]) {
 			continue
 		}
 		if !h.run.failed {

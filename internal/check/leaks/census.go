@@ -128,6 +128,16 @@ func (c Census) Reopens(p Process, files []Resource) bool {
 	return missing < minGrowths && 2*missing < len(files)
 }
 
+// Count returns the number of resources with the origin of a class, whatever their state.
+func (c Census) Count(like Class) (n int) {
+	for class, members := range c {
+		if class.Process == like.Process && class.Kind == like.Kind && class.Created == like.Created {
+			n += len(members)
+		}
+	}
+	return n
+}
+
 // Levels holds the lowest count of each class over a period, which leaves out work in progress.
 type Levels map[Class]int
 

@@ -54,7 +54,7 @@ func TestTrend(t *testing.T) {
 		"large pool":        {func(n int) int { return min(360*n, 2000) }, 360, LevelsOff, 8},
 		"ever slower":       {func(n int) int { return 1024 - 1024>>n }, 360, LevelsOff, 13},
 		"slowly slower":     {func(n int) int { return int(100 * (1 - math.Pow(0.9, float64(n)))) }, 360, LevelsOff, 33},
-		"still filling":     {func(n int) int { return int(1000 * (1 - math.Pow(0.95, float64(n)))) }, 360, SlowsDown, 32},
+		"still filling":     {func(n int) int { return int(1000 * (1 - math.Pow(0.95, float64(n)))) }, 360, LevelsOff, 94},
 		"pool, then leak":   {func(n int) int { return min(50*n, 50) + 10*n }, 360, KeepsGrowing, 9},
 		"leak under a pool": {func(n int) int { return min(200*n, 1000) + n }, 360, KeepsGrowing, 32},
 		"oscillating":       {func(n int) int { return n % 2 * 5 }, 360, LevelsOff, 3},
@@ -107,7 +107,7 @@ func TestRandomTrends(t *testing.T) {
 			t.Errorf("%+v: %d of %d caches count as leaks", c, n, runs)
 		}
 		if n := courses(c.keys, c.lookups, 0.2)[LevelsOff]; n > 0 {
-			t.Errorf("%+v: %d of %d leaks beside a cache pass without a notice", c, n, runs)
+			t.Errorf("%+v: %d of %d leaks beside a cache pass", c, n, runs)
 		}
 	}
 }

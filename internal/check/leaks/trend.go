@@ -6,7 +6,7 @@ import "slices"
 const (
 	minGrowths  = 8    // repetitions with growth that make a leak, if they had enoughCalls together
 	enoughCalls = 2500 // of operations
-	maxGrowths  = 32   // that make a leak in any case
+	maxGrowths  = 32   // that make a leak with fewer calls
 	largestPool = 2048 // members
 )
 
@@ -28,7 +28,6 @@ const (
 	Undecided Course = iota
 	LevelsOff
 	KeepsGrowing
-	SlowsDown // it still grows after maxGrowths, but ever more slowly
 )
 
 // Peak returns the highest level so far.
@@ -63,7 +62,7 @@ func (t Trend) Judge(calls int) Course {
 	case t.keepsPace(repetitions/3, finalPace): // a pool that filled at first has hidden the leak's pace
 		return KeepsGrowing
 	}
-	return SlowsDown
+	return Undecided // a cache is still filling, which may hide a leak
 }
 
 // Exhausts reports whether the trend explains why the service has stopped working.

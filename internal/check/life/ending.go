@@ -33,6 +33,8 @@ type Ending struct {
 	Text   string         // a past-tense predicate, such as "exited with status 1"
 
 	RuntimeError bool // the runtime raised the panic, so the program did not choose to stop
+
+	Failure *event.Failure // that a panic, a returned error or a failed stop would be; or nil
 }
 
 // Status describes an exit status, or the signal that ended a process, as package os does.

@@ -2,22 +2,24 @@ package life
 
 // Circumstances are everything apart from its [Ending] that the verdict on a process depends on.
 type Circumstances struct {
-	Main     Main
-	Policy   Policy
-	Asked    Request
-	Exposure Exposure
-	Task     Task // a function of the test that ends with the process, if any
+	Main   Main
+	Policy Policy
+	Asked  Request
+	Task   Task // a function of the test that ends with the process, if any
 
-	Starting bool // the process had yet to initialize its packages
-	Serving  bool // its host has listened on a port, and is needed by a workload or after a fault
-	Looping  bool // it is the last of too many in a row that failed soon after their start
-	Expired  bool // it has had an exposure, but too long ago for that to count
+	Troubled bool // see [Service.troubled]
+	BadDisk  bool // its own disk has just been full or failing, or has rotted
 
-	ZeroIsFailure bool // it is a ready-made server that exits with status 0 on a disk error, and its disk is faulty
+	Initializing bool // it had yet to initialize its packages
+	Starting     bool // it has not listened on a port
+	Needed       bool // it is a server, and a workload or Chaos is under way
+	Looping      bool // it is the last of too many in a row that failed soon after their start
+	FailedStop   bool // the check Stops objects to how it has stopped
 
-	Chaos       Chaos
+	UnderChaos  bool // the test has called Chaos
+	Target      bool // Chaos is injecting faults into its host
 	AllowPanics bool
-	Late        bool // the test's body has returned
+	Late        bool // the test's body has returned, and its deferred calls may have ended the process
 }
 
 // A Main is a kind of main function.
@@ -48,29 +50,6 @@ const (
 	Nothing Request = iota
 	Signal          // the test sent a signal that asks for this ending
 	Stop            // SIGTERM, with a grace period
-)
-
-// An Exposure is the worst that a process has lived through.
-type Exposure uint8
-
-// The exposures, from the mildest to the worst.
-const (
-	Healthy  Exposure = iota
-	Hiccup            // under Chaos, a goroutine stalled or a link lost a packet
-	Recovery          // another host was recovering
-	Fault             // a fault was in effect
-	BadDisk           // its own disk has just been full or failing, or has rotted
-)
-
-// Chaos says how far World.Chaos concerns a host.
-type Chaos uint8
-
-// The degrees of concern.
-const (
-	NoChaos Chaos = iota // the test has not called Chaos
-	Ended
-	Bystander // Chaos is injecting faults, and the host is not a target
-	Target
 )
 
 // A Task is the state of a function that the test passed to Host.Do or Host.Go.
@@ -105,92 +84,115 @@ const (
 // An Outcome is the effect of an ending on the seed.
 type Outcome uint8
 
-// The outcomes. A call of Host.Err before the next boot cancels Noticed and Unexpected.
+// The outcomes. A call of Host.Err before the next boot cancels Excused and Unexpected.
 const (
 	Continues  Outcome = iota
-	Noticed            // the seed passes, and the user is told
+	Excused            // the seed passes if a fault-free run lacks the ending, and the process comes back
 	Unexpected         // the seed fails when its run is over
 	Fails              // at once
 )
 
 // Judge returns the verdict on a process that ends.
 func Judge(e Ending, c Circumstances) Verdict {
-	v := judgeMain(e, c)
-	accepted := c.Asked == Stop || c.Exposure == BadDisk || e.Cause == Panicked && !c.Starting
-	if e.ByItself() && !accepted && v.Seed != Fails && skips(e, c) {
+	v := Verdict{Seed: outcome(e, c)}
+	v.Host = state(e, c, v.Seed)
+	if v.Seed != Fails && skips(e, c) {
 		v.Seed, v.Skipped = Unexpected, true
-	}
-	if c.Policy == Never && e.ByItself() && c.Asked == Nothing {
-		v.Host = Done
 	}
 	return v
 }
 
-// judgeMain is Judge without regard to tasks.
-func judgeMain(e Ending, c Circumstances) Verdict {
-	always := c.Policy == Always
-	supervised := c.supervised()
-	// Hiccups go on after the faults, so they must not excuse a crash loop then.
-	exposed := c.Exposure > Hiccup || c.Exposure == Hiccup && (c.Chaos != Ended || !c.Looping)
-	excused := supervised && exposed && c.Policy != Never
+// outcome is the rule for endings.
+func outcome(e Ending, c Circumstances) Outcome {
+	if e.Cause == Panicked {
+		return panicOutcome(e, c)
+	}
 	switch {
-	case e.Cause == Panicked && !c.AllowPanics && (e.RuntimeError || c.Exposure != BadDisk):
-		return Verdict{Seed: Fails}
+	case !isAbnormal(e, c):
+		return Continues
+	case c.isExcused():
+		return Excused
+	case e.Cause == Overdue, e.Err != nil && !c.FailedStop: // neither has a status for Host.Err to accept
+		return Fails
+	case c.Policy == Always && !c.Looping && !c.Initializing && !c.FailedStop:
+		return Continues
+	}
+	return Unexpected
+}
+
+// panicOutcome treats a panic as an exit only where programs use it as one. Otherwise it is an
+// assertion, which is evidence of a bug even after a fault.
+func panicOutcome(e Ending, c Circumstances) Outcome {
+	cannotStart := c.Starting && c.Main != NoMain && c.isExcused()
+	switch {
+	case c.AllowPanics && c.Initializing && !c.isExcused():
+		return Unexpected
+	case c.AllowPanics:
+		return Continues
+	case !e.RuntimeError && (c.BadDisk || cannotStart):
+		return Excused
+	}
+	return Fails
+}
+
+// isAbnormal reports whether an ending other than a panic needs an excuse.
+func isAbnormal(e Ending, c Circumstances) bool {
+	switch {
+	case c.FailedStop:
+		return true
+	case !e.ByItself() || c.Asked == Stop:
+		return false
+	case e.Err != nil:
+		wasAsked := c.Asked == Signal || c.Late
+		return !wasAsked || !acknowledges(e.Err.Error())
+	case c.Asked == Signal:
+		return false
+	case e.Failed():
+		return true
+	}
+	return c.Initializing && c.Main != NoMain || c.Needed && c.Policy == OnFailure
+}
+
+func (c Circumstances) isExcused() bool {
+	return c.BadDisk || c.Troubled && (c.Policy != Never || c.FailedStop)
+}
+
+// state returns what becomes of the host after an ending with the given outcome.
+func state(e Ending, c Circumstances, seed Outcome) State {
+	always := c.Policy == Always
+	switch {
 	case c.Asked == Stop || e.Cause > Crashed:
-		return Verdict{}
+		return Down
+	case c.Policy == Never && e.ByItself() && c.Asked == Nothing:
+		return Done
 	case e.Cause == Crashed:
 		return restartIf(always)
-	case e.Failed() && e.ByItself() && c.Exposure == BadDisk:
-		return restartIf(true)
-	case !e.Failed() && c.ZeroIsFailure && c.Asked == Nothing:
-		return restartIf(true)
-	case e.Err != nil:
-		return Verdict{Seed: Fails}
-	case c.Starting && e.ByItself() && c.Main != NoMain && !c.Late && (!excused || !e.Failed()):
-		return Verdict{Seed: Unexpected}
-	case !e.Failed() && always:
-		return restartIf(true)
-	case !e.Failed() && c.Serving && c.Asked == Nothing && c.Policy != Never:
-		return Verdict{Host: Done, Seed: Noticed}
-	case !e.Failed():
-		return Verdict{Host: Done}
-	case e.Cause == Signaled || c.Asked == Signal:
-		return restartIf(always || c.Chaos == Target && c.Policy != Never)
-	case e.Cause == Panicked || c.Main == NoMain:
-		return restartIf(always || c.Chaos == Target || excused)
-	case c.Late && (excused || !supervised):
-		return Verdict{}
-	case c.Late:
-		return Verdict{Seed: Noticed}
-	case excused && always: // the test has said that it expects restarts
-		return restartIf(true)
-	case excused || always && !c.Looping:
-		return Verdict{Host: Restart, Seed: Noticed}
-	case !supervised && !c.Expired:
-		return Verdict{Seed: Noticed}
+	case seed == Excused && c.Asked == Nothing:
+		return restartIf(c.Main != NoMain || c.BadDisk || always || c.Target)
+	case !e.Failed() && !always:
+		return Done
+	case seed >= Unexpected:
+		return Down
 	}
-	return Verdict{Seed: Unexpected}
+	// What is left has ended as the test has asked or allowed.
+	inTrouble := c.BadDisk || c.Troubled && c.Asked == Nothing && e.ByItself() && c.Main != NoMain
+	return restartIf(always || c.Policy != Never && (c.Target || inTrouble))
 }
 
-// supervised reports whether the process is restarted after an excused exit. A function may instead
-// exit to script its own crash, which the test follows up with Host.Restart.
-func (c Circumstances) supervised() bool {
-	return c.Main == Program || c.Main == Function && (c.Chaos != NoChaos || c.Policy != OnFailure)
-}
-
-func restartIf(condition bool) Verdict {
+func restartIf(condition bool) State {
 	if condition {
-		return Verdict{Host: Restart}
+		return Restart
 	}
-	return Verdict{}
+	return Down
 }
 
 // skips reports whether the ending cuts short a task that the test relies on.
 func skips(e Ending, c Circumstances) bool {
+	isAccepted := !e.ByItself() || c.Asked == Stop || c.BadDisk || e.Cause == Panicked && !c.Initializing
 	switch {
-	case c.Task == NoTask:
+	case c.Task == NoTask || isAccepted:
 		return false
-	case c.Task == Unstarted && c.Starting:
+	case c.Task == Unstarted && c.Initializing:
 		return true
 	case !e.Failed(): // a task that has started may have asked for the shutdown
 		return c.Task == Unstarted
@@ -200,5 +202,5 @@ func skips(e Ending, c Circumstances) bool {
 		return true
 	}
 	// The host's main failed. Under Chaos a test has to expect that, as it expects a crash.
-	return c.Task != Background && c.Asked == Nothing && (c.Chaos == NoChaos || c.Exposure == Healthy)
+	return c.Task != Background && c.Asked == Nothing && (!c.UnderChaos || !c.Troubled)
 }

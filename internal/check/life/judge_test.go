@@ -1,6 +1,7 @@
 package life
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -20,7 +21,9 @@ var (
 	panics   = []Ending{{Cause: Panicked, Code: 2}}
 	signaled = []Ending{{Cause: Signaled, Code: 143, Signal: syscall.SIGTERM}}
 	crashed  = []Ending{{Cause: Crashed}}
+	overdue  = []Ending{{Cause: Overdue}}
 	killed   = []Ending{{Cause: PowerLost}, {Cause: Overdue}, {Cause: Replaced}}
+	canceled = []Ending{{Cause: Returned, Err: context.Canceled}}
 )
 
 type when = []Circumstances
@@ -35,65 +38,55 @@ type rule struct {
 }
 
 var rules = []rule{
-	{"is ended by `Crash` or `PowerLoss`", slices.Concat(crashed, killed), when{{}, {Chaos: Target, Exposure: BadDisk}, {Task: Awaited}}, Verdict{}},
-	{"ends after `Stop` or the SIGTERM of Chaos, other than by a panic", slices.Concat(succeeds, errs, exits, signaled, killed),
+	{"ends abnormally with an excuse", slices.Concat(errs, exits, succeeds),
+		when{
+			{Needed: true, Troubled: true}, {Needed: true, Troubled: true, Main: Function}, {Needed: true, BadDisk: true, Task: Exiting},
+			{Needed: true, Troubled: true, UnderChaos: true, Looping: true, Task: Awaited},
+		}, Verdict{Host: Restart, Seed: Excused}},
+	{"exits abnormally without one", exits,
+		when{{}, {Main: Function}, {Main: NoMain}, {UnderChaos: true, Target: true}, {Late: true}, {Initializing: true}, {Policy: Always, Looping: true}},
+		Verdict{Seed: Unexpected}},
+	{"returns an error without one, or panics", slices.Concat(errs, panics),
+		when{{Main: Function}, {Asked: Signal}, {UnderChaos: true, Target: true}, {Policy: Always}, {Starting: true}, {Late: true}}, Verdict{Seed: Fails}},
+	{"is crashed, or stopped without the check `Stops`", slices.Concat(succeeds, errs, exits, signaled, crashed, killed),
 		when{{Asked: Stop}, {Asked: Stop, Policy: Always}, {Asked: Stop, Task: Exiting}}, Verdict{}},
-	{"has a runtime error or a fatal error", []Ending{{Cause: Panicked, Code: 2, RuntimeError: true}},
-		when{{}, {Exposure: BadDisk}, {Exposure: BadDisk, Asked: Stop}}, Verdict{Seed: Fails}},
-	{"fails in another way while a [disk fault excuses it](disks.md#stopping-on-a-disk-error)", slices.Concat(errs, exits, panics),
-		when{{Exposure: BadDisk}, {Main: Function, Exposure: BadDisk, Chaos: Ended, Task: Exiting}}, Verdict{Host: Restart}},
-	{"panics, or is a function that returns an error", slices.Concat(errs, panics),
-		when{{Main: Function}, {Asked: Signal}, {Exposure: Fault, Chaos: Target}, {Policy: Always}}, Verdict{Seed: Fails}},
-	{"exits while it initializes its packages, in a healthy world", slices.Concat(succeeds, exits),
-		when{{Starting: true}, {Starting: true, Main: Function}}, Verdict{Seed: Unexpected}},
-	{"is a server, and ends successfully while still needed: during a workload, while Chaos targets it, or while it restarts after Chaos", succeeds,
-		when{{Serving: true}, {Serving: true, Main: Function, Chaos: Target, Exposure: Fault}}, Verdict{Host: Done, Seed: Noticed}},
-	{"returns nil, or exits with status 0", succeeds,
-		when{{}, {Exposure: Fault, Task: Awaited}, {Serving: true, Asked: Signal}, {Serving: true, Policy: Never}}, Verdict{Host: Done}},
-	{"is ended by `Signal`, or exits within 30 s of SIGTERM, SIGINT or SIGQUIT", slices.Concat(exits, signaled),
-		when{{Asked: Signal}, {Asked: Signal, Exposure: Fault, Chaos: Ended, Task: Awaited}}, Verdict{}},
-	{"is a function that calls `os.Exit` in a test without `Chaos`, unless its last fault was [over 30 minutes ago](#restarts)", exits,
-		when{{Main: Function}, {Main: Function, Exposure: Fault, Task: Background}}, Verdict{Seed: Noticed}},
-	{"exits with a nonzero status soon after a fault or another host's recovery, and does not do so in a [rerun without faults](#restarts)", exits,
-		when{
-			{Exposure: Fault}, {Exposure: Hiccup, Chaos: Target, Looping: true}, {Exposure: Recovery, Chaos: Ended, Looping: true}, {Exposure: Fault, Starting: true},
-			{Main: Function, Exposure: Fault, Chaos: Bystander, Task: Awaited},
-		}, Verdict{Host: Restart, Seed: Noticed}},
-	{"exits with a nonzero status in a healthy world", exits,
-		when{
-			{}, {Chaos: Target}, {Main: Function, Chaos: Ended}, {Main: Function, Expired: true},
-			{Policy: Always, Looping: true}, {Exposure: Hiccup, Chaos: Ended, Looping: true},
-		}, Verdict{Seed: Unexpected}},
+	{"returns nil or exits with status 0, and is not needed", succeeds,
+		when{{}, {Troubled: true, Task: Awaited}, {Needed: true, Asked: Signal}, {Needed: true, Policy: Never}}, Verdict{Host: Done}},
+
+	// Servers that end successfully.
+	{"", succeeds, when{{Needed: true}, {Initializing: true}}, Verdict{Host: Done, Seed: Unexpected}},
+
+	// Stops and signals.
+	{"", slices.Concat(succeeds, errs, exits), when{{Asked: Stop, FailedStop: true}, {Asked: Stop, FailedStop: true, Policy: Always}}, Verdict{Seed: Unexpected}},
+	{"", exits, when{{Asked: Signal, FailedStop: true}}, Verdict{Seed: Unexpected}},
+	{"", overdue, when{{Asked: Stop, FailedStop: true}}, Verdict{Seed: Fails}},
+	{"", slices.Concat(errs, exits, overdue), when{{Asked: Stop, FailedStop: true, Troubled: true}, {Asked: Stop, FailedStop: true, BadDisk: true}}, Verdict{Seed: Excused}},
+	{"", slices.Concat(exits, signaled, canceled), when{{Asked: Signal}, {Asked: Signal, Troubled: true, UnderChaos: true, Task: Awaited}}, Verdict{}},
+	{"", slices.Concat(crashed, killed), when{{}, {Target: true, BadDisk: true}, {Task: Awaited}}, Verdict{}},
+	{"", signaled, when{{Target: true}}, Verdict{Host: Restart}},
+	{"", canceled, when{{Late: true}}, Verdict{}},
+	{"", canceled, when{{}}, Verdict{Seed: Fails}},
+
+	// Panics.
+	{"", panics, when{{Troubled: true}, {Asked: Stop}, {Troubled: true, Starting: true, Main: NoMain}}, Verdict{Seed: Fails}},
+	{"", panics, when{{Troubled: true, Starting: true}, {BadDisk: true}}, Verdict{Host: Restart, Seed: Excused}},
+	{"", []Ending{{Cause: Panicked, Code: 2, RuntimeError: true}}, when{{}, {BadDisk: true}, {Troubled: true, Starting: true}}, Verdict{Seed: Fails}},
+	{"", panics, when{{AllowPanics: true}, {AllowPanics: true, Main: NoMain, Task: Exiting}}, Verdict{}},
+	{"", panics, when{{AllowPanics: true, Target: true}, {AllowPanics: true, Troubled: true}}, Verdict{Host: Restart}},
 
 	// Policies.
-	{"", slices.Concat(succeeds, crashed, signaled), when{{Policy: Always}, {Policy: Always, Looping: true}}, Verdict{Host: Restart}},
-	{"", exits, when{{Policy: Always, Exposure: Fault, Looping: true}}, Verdict{Host: Restart}},
+	{"", slices.Concat(succeeds, crashed, signaled), when{{Policy: Always}, {Policy: Always, Looping: true, Needed: true}}, Verdict{Host: Restart}},
+	{"", exits, when{{Policy: Always, Troubled: true, Looping: true}}, Verdict{Host: Restart, Seed: Excused}},
 	{"", killed, when{{Policy: Always}}, Verdict{}},
-	{"", exits, when{{Policy: Always}, {Policy: Always, Main: Function}}, Verdict{Host: Restart, Seed: Noticed}},
-	{"", exits, when{{Policy: Never}, {Policy: Never, Main: Function, Exposure: Fault, Chaos: Target}}, Verdict{Host: Done, Seed: Unexpected}},
-	{"", slices.Concat(errs, exits, panics), when{{Policy: Never, Exposure: BadDisk}}, Verdict{Host: Done}},
-
-	// A ready-made server that exits with status 0 on a disk error.
-	{"", succeeds, when{{ZeroIsFailure: true, Exposure: BadDisk, Serving: true}, {ZeroIsFailure: true, Exposure: Fault}}, Verdict{Host: Restart}},
-	{"", succeeds, when{{ZeroIsFailure: true, Asked: Signal}, {ZeroIsFailure: true, Policy: Never}}, Verdict{Host: Done}},
-	{"", succeeds, when{{ZeroIsFailure: true, Asked: Stop}}, Verdict{}},
-	{"", succeeds, when{{Exposure: BadDisk, Serving: true}}, Verdict{Host: Done, Seed: Noticed}},
-
-	// Panics and signals.
-	{"", panics, when{{Asked: Stop}}, Verdict{Seed: Fails}},
-	{"", panics, when{{AllowPanics: true}, {AllowPanics: true, Main: NoMain, Task: Exiting}}, Verdict{}},
-	{"", panics, when{{AllowPanics: true, Chaos: Target}, {AllowPanics: true, Exposure: Fault}}, Verdict{Host: Restart}},
-	{"", signaled, when{{Chaos: Target}}, Verdict{Host: Restart}},
+	{"", exits, when{{Policy: Always}, {Policy: Always, Main: Function}}, Verdict{Host: Restart}},
+	{"", exits, when{{Policy: Never}, {Policy: Never, Main: Function, Troubled: true, Target: true}}, Verdict{Host: Done, Seed: Unexpected}},
+	{"", slices.Concat(errs, exits, panics), when{{Policy: Never, BadDisk: true}}, Verdict{Host: Done, Seed: Excused}},
 
 	// Tasks.
-	{"", exits, when{{Task: Awaited}, {Main: Function, Task: Exiting}, {Main: NoMain, Task: Background}, {Main: NoMain, Starting: true, Task: Unstarted}},
+	{"", exits, when{{Task: Awaited}, {Main: Function, Task: Exiting}, {Main: NoMain, Task: Background}, {Main: NoMain, Initializing: true, Task: Unstarted}},
 		Verdict{Seed: Unexpected, Skipped: true}},
-	{"", exits, when{{Task: Exiting, Exposure: Fault, Chaos: Target}, {Task: Awaited, Exposure: Fault}}, Verdict{Host: Restart, Seed: Unexpected, Skipped: true}},
+	{"", exits, when{{Task: Exiting, Troubled: true, UnderChaos: true}, {Task: Awaited, Troubled: true}}, Verdict{Host: Restart, Seed: Unexpected, Skipped: true}},
 	{"", succeeds, when{{Task: Unstarted}}, Verdict{Host: Done, Seed: Unexpected, Skipped: true}},
-
-	// After the body has returned.
-	{"", exits, when{{Late: true}, {Late: true, Task: Exiting}}, Verdict{Seed: Noticed}},
-	{"", exits, when{{Late: true, Exposure: Fault}, {Late: true, Main: Function}}, Verdict{}},
 }
 
 func TestJudge(t *testing.T) {
@@ -109,11 +102,11 @@ func TestJudge(t *testing.T) {
 }
 
 func TestManualHasTheRules(t *testing.T) {
-	const page, header = "../../../docs/processes.md", "| the process | the host | the seed |\n|---|---|---|\n"
+	const page, header = "../../../docs/checks.md", "| the process | the host | the seed |\n|---|---|---|\n"
 	var table strings.Builder
 	for _, r := range rules {
 		host := [...]string{Down: "stays down", Done: "is done", Restart: "restarts"}[r.want.Host]
-		seed := [...]string{Continues: "continues", Noticed: "continues, with a notice", Unexpected: "fails, unless the test calls `Err`", Fails: "fails"}[r.want.Seed]
+		seed := [...]string{Continues: "continues", Excused: "continues", Unexpected: "fails, unless the test calls `Host.Err` before the next boot", Fails: "fails"}[r.want.Seed]
 		if r.text != "" {
 			fmt.Fprintf(&table, "| %s | %s | %s |\n", r.text, host, seed)
 		}

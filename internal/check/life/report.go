@@ -5,23 +5,20 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 )
 
-// A report is the failure or notice for an ending. It counts when the run is over, unless the test
-// has examined that ending.
+// A report is the failure for an abnormal ending. Whether it counts is known when the run is over.
 type report struct {
 	event.Failure
 	process *Process
-	boot    int     // see Subject
-	culprit *report // on a crash loop that fails the seed along with this ending, or nil
-	polled  bool    // Host.Running makes up for it
-	retried bool    // a later boot that reaches main makes up for it
-	expired bool    // it fails the seed only because its excuse is too old
-	excused bool    // it would fail the seed in a healthy world
+	boot    int  // see Subject
+	quotes  bool // the failure ends with the last output
+	polled  bool // Host.Running makes up for it
+	retried bool // a later boot that reaches main makes up for it
 
-	notice notice.Notice // if the ending does not fail the seed
+	failedStop   bool
+	needsControl bool // it is excused, unless a fault-free run has it too
 }
 
 // A Subject names a process in a report.
@@ -35,55 +32,47 @@ type Subject struct {
 	ReplicaOf string // the first host with the same main, if that is another one
 }
 
-// Report records the failure or notice that the verdict of a finished process calls for, if any.
-// Saved failures are recognized by the wording of their messages.
+// Report records the failure that the verdict of a finished process calls for, if any. That of the
+// outcome Fails is the caller's. Saved failures are recognized by the wording of their messages.
 func (p *Process) Report(who Subject, c Circumstances) {
 	s, host := p.service.sup, p.service.host
-	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host, ReplicaOf: who.ReplicaOf}, process: p, boot: who.Boot}
+	p.replica = cmp.Or(who.ReplicaOf, host)
+	r := &report{process: p, boot: who.Boot, failedStop: c.FailedStop}
+	p.report = r
+	if p.End.Failure != nil && who.Task == "" {
+		r.Failure = *p.End.Failure
+		r.quotes = p.End.Err == nil && r.Kind == event.EarlyExit
+	} else {
+		r.Failure = event.Failure{Kind: event.EarlyExit, Host: host}
+		r.quotes = true
+		r.describe(who, c)
+	}
+	r.ReplicaOf = who.ReplicaOf
 	r.At = s.World.Elapsed()
 	r.Logged = who.Logged
-	p.report = r
-	p.replica = cmp.Or(who.ReplicaOf, host)
-	p.service.onBadDisk = c.Exposure == BadDisk
-	if p.Verdict.Seed == Continues && p.blamesOldRot(c) {
-		r.notice = notice.ExitAfterRot.With(notice.Host(host))
+
+	// A fault-free run has no stop by Chaos or by the test, so it cannot have this one.
+	r.needsControl = p.Verdict.Seed == Excused && !c.BadDisk && !c.FailedStop && c.Policy == OnFailure
+	if p.Verdict.Seed == Excused || p.Verdict.Seed == Unexpected {
 		s.reports = append(s.reports, r)
 	}
-	main, reason := "main of", "main returned"
-	if who.Program != "" {
-		main = "program " + who.Program + " on"
-	}
-	if p.End.Cause != Returned {
-		reason = Status(p.End.Code, p.End.Signal)
-	}
-	r.Message = fmt.Sprintf("%s host %s failed (%s)", main, host, reason)
-	switch {
-	case p.Verdict.Seed == Continues || p.Verdict.Seed == Fails:
-		return
-	case p.Verdict.Seed == Unexpected:
-		r.explain(who, c, reason)
-		// Whatever excuses the exit of this process may excuse the loop too.
-		if q := p.culprit(); q != nil && c.Exposure < Recovery && !q.service.onBadDisk {
-			r.culprit = q.report
-		}
-	case !p.End.Failed():
-		r.notice = notice.StoppedServing.With(notice.Host(host), reason)
-	case p.Restarting():
-		r.notice = notice.ExitRestarted.With(main, notice.Host(host), reason)
-		r.excused = c.Policy == OnFailure
-	case c.Late:
-		r.notice = notice.ExitAfterBody.With(main, notice.Host(host), reason)
-	default:
-		r.notice = notice.ExitStayedDown.With(main, notice.Host(host), reason)
-		r.retried = true
-	}
-	s.reports = append(s.reports, r)
 }
 
-// explain words the failure for an unexpected ending.
-func (r *report) explain(who Subject, c Circumstances, reason string) {
+// describe words the failure for an exit.
+func (r *report) describe(who Subject, c Circumstances) {
+	end := r.process.End
+	subject := "main of host " + r.Host
+	if who.Program != "" {
+		subject = "program " + who.Program + " on host " + r.Host
+	} else if c.Main == NoMain {
+		subject = "host " + r.Host
+	}
+	reason := "main returned"
+	if end.Cause != Returned {
+		reason = Status(end.Code, end.Signal)
+	}
 	switch {
-	case c.Starting:
+	case c.Initializing && r.process.Verdict.Seed == Unexpected:
 		r.Message = fmt.Sprintf("%s never ran: host %s ended during package initialization (%s)", cmp.Or(who.Task, "main"), r.Host, reason)
 		if r.retried = who.Task == ""; who.Program == "" {
 			r.Detail = "Every host initializes all packages of the test binary, with its own environment (Host.Env) and disk.\n" +
@@ -91,25 +80,22 @@ func (r *report) explain(who Subject, c Circumstances, reason string) {
 		}
 	case who.Task != "" && c.Task == Unstarted:
 		r.Message = fmt.Sprintf("%s never ran: host %s ended (%s)", who.Task, r.Host, reason)
-		r.polled = who.Awaited && !r.process.End.Failed()
+		r.polled = who.Awaited && !end.Failed()
 	case who.Task != "":
 		r.Message = fmt.Sprintf("%s did not finish: host %s ended (%s)", who.Task, r.Host, reason)
+	case end.Failed():
+		r.Message = fmt.Sprintf("%s failed (%s)", subject, reason)
 	default:
-		r.Detail = r.history()
-		if c.Policy == Never {
-			r.Detail += "With RestartNever, no fault excuses an exit.\n"
-		}
-		if c.Expired && c.Policy == OnFailure {
-			r.Detail += fmt.Sprintf("A fault excuses an exit for %v, and the last one was longer ago.\n", excuseTime)
-			r.retried = !c.supervised()
-			r.expired = true
-		}
+		r.Message = fmt.Sprintf("%s stopped serving while it was needed (%s)", subject, reason)
 	}
-	r.Detail += "If the process is meant to end here, check Host.Err afterwards.\n"
+	if c.Policy == Never {
+		r.Detail += "With RestartNever, no fault excuses an exit.\n"
+	}
 }
 
 // history returns a line about the ending, and the failures that led up to it.
 func (r *report) history() string {
+	const shortestLoop = 2
 	line := fmt.Sprintf("Boot %d ended at %.6fs.", r.boot, r.At.Seconds())
 	if n := r.process.failures; n >= shortestLoop {
 		line += fmt.Sprintf(" The host is in a crash loop: it has failed %d times in a row without staying up in between.", n)
@@ -121,10 +107,9 @@ func (r *report) history() string {
 type Output struct {
 	Line  string // that identifies an exit, usually the last
 	Words string // see [cause.LastWords]
-	Quote string // the message that explains an exit
 	Tail  string // the last few lines, if there are several
 
-	Clause       string // has Quote, for a failure's message
+	Clause       string // quotes the message that explains an exit, for a failure's message
 	FormerClause string // as earlier releases worded it, or "" if they did not differ
 }
 
@@ -142,23 +127,17 @@ func (p *Process) Quote(out Output) { p.output = out }
 
 func (r *report) failure() event.Failure {
 	f := r.Failure
-	r.process.output.AddTo(&f)
-	return f
-}
-
-// withOutput adds the process's last output to a notice.
-func (p *Process) withOutput(n notice.Notice) notice.Notice {
-	if p.output.Quote == "" {
-		return n
+	if r.quotes {
+		r.process.output.AddTo(&f)
 	}
-	return n.Detailed("last output: " + p.output.Quote)
+	return f
 }
 
 // Examined notes that the test knows how the process ended.
 func (p *Process) Examined() {
 	p.expected = p.End != nil
 	s := p.service.sup
-	s.reports = slices.DeleteFunc(s.reports, func(r *report) bool { return r.process == p })
+	s.reports = slices.DeleteFunc(s.reports, func(r *report) bool { return r.process == p && r.Kind != event.Panic })
 }
 
 // Polled notes that the test knows whether the process has ended, but not how.
@@ -180,35 +159,28 @@ func (s *Supervisor) HasFailure() bool {
 }
 
 func (s *Supervisor) isInexcusable(r *report) bool {
-	return r.excused && slices.ContainsFunc(s.Inexcusable, r.process.exit().Like)
+	return r.needsControl && slices.ContainsFunc(s.Inexcusable, r.process.exit().Like)
 }
 
-// Conclude returns the failures and notices of a run that is over. A failure has the time of its ending.
-func (s *Supervisor) Conclude() (failures []event.Failure, notices []notice.Notice) {
+// Conclude returns the failures of a run that is over. Each has the time of its ending.
+func (s *Supervisor) Conclude() (failures []event.Failure) {
 	for _, r := range s.reports {
-		switch {
-		case r.process.Verdict.Seed == Unexpected:
-			failures = append(failures, r.failure())
+		var reason string
+		switch p := r.process; {
+		case p.Verdict.Seed == Unexpected && r.failedStop:
+			reason = "No fault excuses this stop. A test that does not need clean stops uses dst.AllChecks &^ dst.Stops.\n"
+		case p.Verdict.Seed == Unexpected:
+			reason = "If the process is meant to end here, check Host.Err afterwards.\n"
 		case s.isInexcusable(r):
-			r.Detail = "No fault excuses this exit, since it also happens in a run without faults.\n"
-			failures = append(failures, r.failure())
+			reason = "No fault excuses this exit, since it also happens in a run without faults.\n"
+		case p.End.Cause == Panicked && !p.onBadDisk && !p.service.isServer():
+			reason = "A fault excuses a panic only in a server that is starting, and this host has never listened.\n"
 		default:
-			notices = append(notices, r.process.withOutput(r.notice))
+			continue
 		}
+		f := r.failure()
+		f.Detail = r.history() + reason + f.Detail
+		failures = append(failures, f)
 	}
-	for _, r := range s.reports {
-		if r.culprit != nil && !r.culprit.process.expected {
-			failures = r.culprit.addLoop(failures)
-		}
-	}
-	for _, v := range s.troubled {
-		switch {
-		case !v.looping():
-		case v.onBadDisk:
-			notices = append(notices, v.process.withOutput(notice.ExitOnBadDisk.With(notice.Host(v.host))))
-		default:
-			notices = append(notices, notice.CrashLoop.With(notice.Host(v.host)))
-		}
-	}
-	return failures, notices
+	return failures
 }

@@ -1,12 +1,16 @@
 package life
 
 import (
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 )
+
+// SignalName returns the name of a signal that asks a process to terminate.
+func SignalName(sig syscall.Signal) string {
+	return map[syscall.Signal]string{syscall.SIGTERM: "SIGTERM", syscall.SIGINT: "SIGINT", syscall.SIGQUIT: "SIGQUIT"}[sig]
+}
 
 // FailedStop reports whether a process that was stopped with sig has said that its shutdown failed.
 // The ending by the signal itself is no failure, and neither is the status that a shell shows for it.
@@ -29,12 +33,3 @@ var acknowledgment = regexp.MustCompile(`(?i)(context canceled|server closed|(ac
 func acknowledges(message string) bool {
 	return !slices.ContainsFunc(strings.Split(message, "\n"), func(line string) bool { return !acknowledgment.MatchString(line) })
 }
-
-// CanceledWork reports whether main has returned a wrapped context.Canceled. That passes for an
-// acknowledgment, but it may also come from final work that used a canceled context.
-func (e Ending) CanceledWork() bool {
-	return e.Err != nil && strings.HasSuffix(e.Text, "context canceled") && errors.Unwrap(e.Err) != nil
-}
-
-// HadBadDisk reports whether the process's disk has ever been faulty.
-func (p *Process) HadBadDisk() bool { return p.diskFailed != nil }

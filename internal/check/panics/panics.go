@@ -1,8 +1,8 @@
-// Package panics decides whether a program meant to recover from a runtime error.
+// Package panics decides whether a program meant to recover from a panic.
 //
-// A function that guards its own code expects the error, as a parser does that reads beyond its
-// input. A function that catches whatever other code does only keeps the process alive, and the
-// error is a bug. The stack at the time of the recovery tells the two apart.
+// A function that guards its own code expects the panic, as a parser does that reads beyond its
+// input. A catch-all only keeps the process alive whatever other code does, and the panic is a bug.
+// The stack at the time of the recovery tells the two apart.
 package panics
 
 import (
@@ -27,19 +27,41 @@ type frame struct {
 // Guard returns the function that deferred the call of recover.
 func (s Stack) Guard() event.Frame { return s.frames[s.guard].Frame }
 
-// Intended reports whether the guard expects an error of class c.
-func (s Stack) Intended(c Class) bool {
+// Intended reports whether the guard expects a panic with the value v. Logged says that it has written
+// output since the recovery, which code that expects a panic has no reason to do.
+func (s Stack) Intended(v Value, logged bool) bool {
 	switch {
-	case c == Explicit, s.inLibraryCall():
+	case v.Text == abortHandler, s.inLibraryCall():
 		return true
-	case s.isProbe():
-		return c != Nil
-	case s.guardsCallback():
+	case v.Class == Nil:
 		return false
-	case s.isOutermost():
-		return c == Unpredictable
+	case s.isProbe() && (!logged || v.Class == Unpredictable):
+		return true
+	case v.Class == Unpredictable:
+		return !s.guardsCallback()
 	}
-	return c != Nil
+	isCatchAll := logged || s.guardsCallback() || s.isOutermost()
+	if v.Class == BadValue {
+		return !isCatchAll
+	}
+	return s.raisesItself() && !isCatchAll || s.isSignal(v)
+}
+
+// abortHandler is the text of http.ErrAbortHandler. Each process has its own value.
+const abortHandler = "net/http: abort Handler"
+
+// raisesItself reports whether the guard's library has called panic.
+func (s Stack) raisesItself() bool {
+	raiser := slices.IndexFunc(s.frames, func(f frame) bool { return !strings.HasPrefix(f.Function, "runtime.") })
+	return s.frames[raiser].library() == s.frames[s.guard].library()
+}
+
+// isSignal reports whether even a catch-all knows the value, as a web framework knows the one with which
+// a handler aborts. Its library has declared the value's type, or is a dependency and has raised it.
+func (s Stack) isSignal(v Value) bool {
+	guard := s.frames[s.guard]
+	declaresType := v.Package != "" && strings.HasPrefix(guard.Function, v.Package+".")
+	return declaresType || !v.IsMessage && !guard.isUsers() && s.raisesItself()
 }
 
 func (s Stack) callers() []frame { return s.frames[s.guard+1:] }
@@ -97,8 +119,11 @@ func (f frame) isUsers() bool { return f.InProgram() && f.InMainModule() }
 // dir identifies the frame's package. Its name does not: an inlined literal is named after the caller.
 func (f frame) dir() string { return path.Dir(f.File) }
 
-// library identifies the frame's module, if that is in the module cache, or else its package.
+// library identifies the frame's module, if that is the user's or in the module cache, or else its package.
 func (f frame) library() string {
+	if f.isUsers() {
+		return ""
+	}
 	// A downloaded toolchain has the standard library there too.
 	if module, _, ok := strings.Cut(f.dir(), "@v"); ok && f.InProgram() {
 		return module

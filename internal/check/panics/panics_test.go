@@ -26,7 +26,7 @@ func TestGuardInDependency(t *testing.T) {
 		"a pool in a group":           {[]frame{{worker, false}, {other, true}}, false},
 	} {
 		s := Stack{frames: append([]frame{{user, false}, {guard, true}}, c.callers...), guard: 1}
-		if got := s.Intended(BadValue); got != c.intended {
+		if got := s.Intended(Value{Class: BadValue}, false); got != c.intended {
 			t.Errorf("%s: Intended = %v, want %v", name, got, c.intended)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -25,7 +24,6 @@ type Tracker struct {
 	sw      *sched.World
 	request *trial.Request
 	out     *trial.Outcome
-	limit   time.Duration // of the world's virtual time
 
 	unwindings []*unwinding // oldest first
 	delaying   []*unwinding // those that have delayed the end of a process
@@ -44,8 +42,8 @@ type World interface {
 }
 
 // NewTracker returns the tracker for an attempt at a run.
-func NewTracker(w World, request *trial.Request, out *trial.Outcome, limit time.Duration, earlier *Rehearsals) *Tracker {
-	return &Tracker{world: w, sw: out.World, request: request, out: out, limit: limit, rehearsals: earlier}
+func NewTracker(w World, request *trial.Request, out *trial.Outcome, earlier *Rehearsals) *Tracker {
+	return &Tracker{world: w, sw: out.World, request: request, out: out, rehearsals: earlier}
 }
 
 // An unwinding is a panic whose deferred calls are running.
@@ -59,9 +57,11 @@ type unwinding struct {
 	earlier int           // how many failures precede it
 	at      time.Duration // later than began if it was recovered and raised again
 
+	evidence  bool // it fails the seed if its deferred calls are cut short, since control flow has other values
 	late      bool // it began when failures no longer counted
 	nested    bool // one of its deferred calls has panicked too
 	recovered bool // but the deferred call has not returned, and may panic again
+	logged    bool // that call has written output
 	judged    bool // it has become a failure, or has ended its process
 }
 
@@ -108,7 +108,10 @@ func (t *Tracker) Begin(subject string, value any, text string) {
 	u.text = text
 	u.nested = false
 	u.recovered = false
+	u.logged = false
 	u.stack = t.stackOf(value)
+	_, isMessage := value.(string)
+	u.evidence = (isMessage || u.isRuntimeError()) && t.counts(u)
 }
 
 // stacks holds recent stacks by their hashes. Some decoders panic at the end of each message.
@@ -136,6 +139,44 @@ func (t *Tracker) Recover() {
 	}
 }
 
+// Wrote records that the calling goroutine has written a line of output.
+func (t *Tracker) Wrote() {
+	if u := t.own(); u != nil && u.recovered {
+		u.logged = true
+	}
+}
+
+// A recovery identifies the place and the manner of one.
+type recovery struct {
+	stack  uint64
+	guard  uintptr
+	skip   int
+	value  Value
+	logged bool
+}
+
+// intended holds the recoveries that are known to be control flow. Some decoders make one for each message.
+var intended = map[recovery]bool{}
+
+// Caught reports whether the recovery that the calling goroutine has just made hides a bug, and then
+// returns its stack. The guard is given as for [Capture].
+func (t *Tracker) Caught(v Value, entry uintptr, skip int) (s Stack, caught bool) {
+	u := t.own()
+	key := recovery{stack: hook.Of(t.sw).StackHash(), guard: entry, skip: skip, value: v, logged: u != nil && u.logged}
+	if v.Text != abortHandler {
+		key.value.Text = ""
+	}
+	if intended[key] {
+		return s, false
+	}
+	s, ok := Capture(entry, skip)
+	caught = ok && !s.Intended(v, key.logged)
+	if !caught && v.Class == Explicit && key.stack != 0 { // the hash may skip a frame of a runtime error
+		intended[key] = true
+	}
+	return s, caught
+}
+
 // First returns the value and the stack of the calling goroutine's panic, if one of its deferred calls
 // has panicked too.
 func (t *Tracker) First() (value any, stack []uintptr, nested bool) {
@@ -156,7 +197,7 @@ func (t *Tracker) Judge() {
 // Fail records failures as of the beginning of the calling goroutine's panic, if it has one.
 func (t *Tracker) Fail(failures ...event.Failure) { t.fail(t.own(), failures...) }
 
-// FailCaught is like Fail, for a runtime error that has not ended its process as a panic.
+// FailCaught is like Fail, for a panic that has not ended its process.
 func (t *Tracker) FailCaught(f event.Failure) {
 	u := t.own()
 	if u != nil && u.recovered {
@@ -204,18 +245,22 @@ func (t *Tracker) counts(u *unwinding) bool { return t.world.Counts(u.process, u
 // it has been recovered.
 func (t *Tracker) abandon(u *unwinding, reason string) {
 	if u != nil && !u.recovered && t.counts(u) {
-		u.judged = true
-		stack := event.ProgramStack(u.stack)
-		if !u.isRuntimeError() {
-			stack = belowLogger(stack)
-		}
-		t.fail(u, event.Failure{
-			Kind: event.Panic, Host: t.world.HostName(u.process), Name: event.Shape(u.text),
-			Message: fmt.Sprintf("%s panicked: %s (%s)", u.subject, u.text, reason),
-			Stack:   stack, Place: event.Innermost(stack),
-		})
+		t.failUnfinished(u, reason)
 	}
 	t.end(u)
+}
+
+func (t *Tracker) failUnfinished(u *unwinding, reason string) {
+	u.judged = true
+	stack := event.ProgramStack(u.stack)
+	if !u.isRuntimeError() {
+		stack = belowLogger(stack)
+	}
+	t.fail(u, event.Failure{
+		Kind: event.Panic, Host: t.world.HostName(u.process), Name: event.Shape(u.text),
+		Message: fmt.Sprintf("%s panicked: %s (%s)", u.subject, u.text, reason),
+		Stack:   stack, Place: event.Innermost(stack),
+	})
 }
 
 const neverReturned = "a deferred function never returned"
@@ -233,14 +278,12 @@ func (t *Tracker) Conclude(err error) {
 	}
 	for _, u := range slices.Clone(t.unwindings) {
 		isBlocked := slices.ContainsFunc(blocked, func(b sched.Wait) bool { return b.Number == u.goroutine })
-		harmless := t.rehearsals.recovered[u.panicID] || u.recovered && !u.isRuntimeError()
 		switch {
 		case u.judged:
 		case isBlocked && u.began <= oldEnough && !u.late:
 			t.abandon(u, neverReturned)
-		case !harmless && t.counts(u):
-			place := event.Innermost(event.ProgramStack(u.stack))
-			t.out.Notices.Add(notice.UnjudgedPanic.With(notice.Host(t.world.HostName(u.process)), place))
+		case u.evidence && !u.late && !t.rehearsals.recovered[u.panicID]:
+			t.failUnfinished(u, "its process ended during the deferred calls")
 		}
 	}
 }

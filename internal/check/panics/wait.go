@@ -103,7 +103,7 @@ func (t *Tracker) poll(list []*unwinding, ends Doomed, then func()) {
 			}
 		case ends == nil || t.delayEnd(u):
 			pause := max(age/4, time.Microsecond)
-			t.sw.SetLimit(max(t.limit, now+pause+time.Minute)) // the wait is not the program's fault
+			t.sw.ExtendLimit(pause + time.Minute) // the wait is not the program's fault
 			t.sw.After(pause, func() { t.poll(list, ends, then) })
 			return
 		}

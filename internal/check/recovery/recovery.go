@@ -5,6 +5,7 @@
 package recovery
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -128,9 +129,22 @@ func (s Symptom) Rare() bool {
 	return s.Failures < fewFailures || 10*s.Failures < s.Calls
 }
 
-// Surges reports whether the symptom's error is frequent, and has over twice its usual share.
+// Surges reports whether the symptom's error has over twice its usual share, by more than chance explains.
 func (s Symptom) Surges(usual, now Batch) bool {
-	return !s.Rare() && now.share(s.Error) > 2*usual.share(s.Error)
+	const deviations = 4
+	before, after := usual.share(s.Error), now.share(s.Error)
+	mean := min((before+after)/2, 1)
+	variance := mean * (1 - mean) * (1/usual.calls(s.Op) + 1/now.calls(s.Op))
+	return !s.Rare() && after > 2*before && after-before > deviations*math.Sqrt(variance)
+}
+
+func (b Batch) calls(op string) (n float64) {
+	for _, c := range b {
+		if c.Op == op {
+			n++
+		}
+	}
+	return n
 }
 
 // Fades reports whether the share of the symptom's error has fallen below a half of what it was.

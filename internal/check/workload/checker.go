@@ -35,6 +35,7 @@ type Checker struct {
 	Scenarios    *script.Scenarios
 	AllowedLeaks []string      // names of functions
 	Limit        time.Duration // of the world's virtual time
+	Collects     bool          // hosts have finalizers
 
 	sw      *sched.World
 	net     *simnet.Network
@@ -45,7 +46,6 @@ type Checker struct {
 
 	workloads []*Clients
 	leaks     *leakCheck // nil unless a workload has NoLeaks
-	teardown  *teardown  // nil without Terms.WatchTeardown
 
 	faults  int      // of Chaos, and those that the test has scripted since its first workload
 	targets []target // of the latter
@@ -58,24 +58,18 @@ type Checker struct {
 	lastChecks bool // NoLeaks and Stops have begun
 	stopping   bool // Stops has begun to stop the hosts
 
+	failedStop *event.Failure // of the host that it is stopping, or nil
+
 	goal *sync.RWMutex // nil until ResumeMixes; see performBesideGoal
 }
 
 // New returns the checker of a world that has yet to run.
 func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcome) *Checker {
-	c := &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
-	if c.terms.WatchTeardown {
-		c.watchTeardown()
-	}
-	return c
+	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
 }
 
 // Conclude completes the facts of a world that has ended.
 func (w *Checker) Conclude() {
-	w.facts.Faulted = w.faulted()
-	if len(w.out.Failures) > 0 { // an exit becomes one only now
-		w.judgeTeardown(w.out.Failures[0])
-	}
 	for _, c := range w.workloads {
 		if c.narrowed {
 			w.facts.Narrowed = append(w.facts.Narrowed, trial.NarrowedMix{Workload: c.number, Subset: c.subset.String(), Counted: c.counted})
@@ -99,6 +93,9 @@ func (w *Checker) Has(checks Checks) bool {
 	return slices.ContainsFunc(w.workloads, func(c *Clients) bool { return c.load.Checks&checks != 0 })
 }
 
+// HasChecks reports whether a workload has any check.
+func (w *Checker) HasChecks() bool { return w.Has(^Checks(0)) }
+
 // Serves reports whether clients on other hosts than h still start operations.
 func (w *Checker) Serves(h Host) bool {
 	return slices.ContainsFunc(w.workloads, func(c *Clients) bool { return c.h != h && c.active() })
@@ -113,7 +110,6 @@ func (w *Checker) ChaosFault() {
 
 // Failing notes a failure of the calling goroutine that is about to be recorded.
 func (w *Checker) Failing(f event.Failure) {
-	w.judgeTeardown(f)
 	if w.stopping && !w.Failed() && f.Kind == event.FailedCheck {
 		w.Note("the check Stops was stopping the hosts, after the body; if this check needs them running, use dst.AllChecks &^ dst.Stops")
 	}
@@ -128,9 +124,6 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 		return false
 	}
 	w.faults++
-	if w.teardown != nil && !w.facts.Extended() {
-		w.teardown.interrupt(hosts)
-	}
 	for _, host := range hosts {
 		if t := (target{host, class}); !slices.Contains(w.targets, t) {
 			w.targets = append(w.targets, t)
@@ -150,6 +143,9 @@ const (
 	forever       = 1 << 62 // beyond all limits of virtual time
 	deadlineGrace = 5 * time.Second
 	maxTCPWait    = time.Hour // of one check
+
+	// checksTime is for the checks that follow the body. The test's limit is not meant for them.
+	checksTime = 1000 * time.Hour
 )
 
 // persist calls done until it reports true, and reports false if patience runs out first.
@@ -196,6 +192,27 @@ func (w *Checker) poll(patience, first, longest time.Duration, done func() bool)
 			patience -= took
 		}
 	}
+}
+
+// AwaitHosts calls done until it reports true, and reports false if that takes longer than patience and
+// than the patience of each workload. Unlike poll, it leaves the network as it is.
+func (w *Checker) AwaitHosts(patience time.Duration, done func() bool) bool {
+	const pause = 100 * time.Millisecond
+	sched.Enter()
+	for _, c := range w.workloads {
+		patience = max(patience, c.load.Patience)
+	}
+	sched.Leave()
+	for waited, excused := time.Duration(0), time.Duration(0); !done(); waited += pause {
+		if waited-excused >= patience {
+			return false
+		}
+		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
+		if excused < maxTCPWait && w.retrying() {
+			excused += pause
+		}
+	}
+	return true
 }
 
 // endBlackHoles makes TCP give up now, and not in a quarter of an hour. It waits for the verdicts of
@@ -321,6 +338,10 @@ func (w *Checker) checkHosts() {
 		return
 	}
 	sched.Enter()
+	w.sw.ExtendLimit(checksTime)
+	sched.Leave()
+	w.AwaitReturns()
+	sched.Enter()
 	w.lastChecks = true
 	if !w.Failed() {
 		w.out.BodySteps = w.sw.Steps()
@@ -335,9 +356,7 @@ func (w *Checker) checkHosts() {
 	if slices.ContainsFunc(workloads, func(c *Clients) bool { return c.load.Checks != 0 }) {
 		w.awaitRepeats()
 	}
-	if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 }); i >= 0 && w.affords(gracefulStops) {
-		workloads[i].checkStops()
-	}
+	w.checkStops()
 }
 
 type fire func()

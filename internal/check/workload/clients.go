@@ -96,9 +96,6 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 	if c.subset = c.drawSubset(); c.number == 1 {
 		w.facts.Errors = recovery.Errors{}
 	}
-	if earlier := w.terms.Replaces; earlier != "" && c.number == 1 {
-		w.Logf("this run replaces one whose failure a check's own experiment may have caused: %s", earlier)
-	}
 	return c
 }
 
@@ -177,7 +174,7 @@ func (c *Clients) Succeeded(name string) int {
 	}
 	dropped := !slices.Contains(c.subset, c.ops[i])
 	c.counted = c.counted || dropped
-	if dropped && c.narrowed && c.w.terms.HighCounts {
+	if dropped && c.narrowed && c.w.terms.MakesUp {
 		return c.ops[i].succeeded + c.goodTurns
 	}
 	return c.ops[i].succeeded

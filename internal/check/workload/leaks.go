@@ -201,6 +201,16 @@ func (l *leakCheck) settle(over surplus, budget uint64) (levels leaks.Levels) {
 
 // prove reports the suspects for which one of [leaks.Proofs] holds.
 func (l *leakCheck) prove(suspects []leaks.Class, overdue time.Duration) {
+	first := slices.IndexFunc(suspects, func(c leaks.Class) bool { return c.Kind == leaks.Goroutine })
+	if l.w.Collects && first >= 0 { // the finalizers would close the descriptors that have leaked
+		l.applyProofs(suspects[:first], overdue)
+		suspects = suspects[first:]
+		l.finalize(suspects)
+	}
+	l.applyProofs(suspects, overdue)
+}
+
+func (l *leakCheck) applyProofs(suspects []leaks.Class, overdue time.Duration) {
 	sched.Enter()
 	l.inventory.FindLost()
 	census := l.census()

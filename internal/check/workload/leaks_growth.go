@@ -1,11 +1,12 @@
 package workload
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/leaks"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -53,18 +54,13 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 			}
 		}
 		trends, suspects = next, l.unreported(levels.Select(func(c leaks.Class) bool { return next[c] != nil }))
-		for _, c := range suspects {
-			switch courses[c] {
-			case leaks.KeepsGrowing:
-				g := growth{c, l.census()[c], trends[c].Evidence()}
-				if l.canRestart(c) {
-					stored = append(stored, g)
-					l.reported = append(l.reported, c)
-				} else {
-					l.reportGrowth(c, g.members, g.evidence)
-				}
-			case leaks.SlowsDown:
-				l.doubt(c, l.census()[c], notice.LeakOrCache)
+		growing := slices.DeleteFunc(slices.Clone(suspects), func(c leaks.Class) bool { return courses[c] != leaks.KeepsGrowing })
+		l.reported = append(l.reported, growing...)
+		for _, g := range l.outlastIdleness(growing, trends) {
+			if l.canRestart(g.class) {
+				stored = append(stored, g)
+			} else {
+				l.reportGrowth(g.class, g.members, g.evidence)
 			}
 		}
 		suspects = l.unreported(suspects)
@@ -94,13 +90,13 @@ func (l *leakCheck) noteUnrepeated(suspects []leaks.Class, before, after leaks.L
 	for _, c := range suspects {
 		unusual := l.filled.Usual(c) == 0 && !c.Broken // a pool may keep broken connections until it needs them
 		if unusual && before[c] >= manyResources && after[c] == before[c] {
-			l.doubt(c, l.census()[c], notice.LeakNotRepeated)
+			l.skipGrowth(c)
 		}
 	}
 }
 
-// doubt ends the check of a class with a notice.
-func (l *leakCheck) doubt(c leaks.Class, members []leaks.Resource, reason *notice.Kind) {
+func (l *leakCheck) skipGrowth(c leaks.Class) {
+	members := l.census()[c]
 	sched.Enter()
 	defer sched.Leave()
 	l.reported = append(l.reported, c)
@@ -108,7 +104,8 @@ func (l *leakCheck) doubt(c leaks.Class, members []leaks.Resource, reason *notic
 		return
 	}
 	place := leaks.Leak{Class: c, Example: leaks.Typical(members)}.Place()
-	l.w.Warn(reason.With(notice.Host(c.Host), c.Kind, place.Func()))
+	resources := fmt.Sprintf("the %vs of %s on host %s", c.Kind, place.Func(), c.Host)
+	l.w.Warn(notice.LeakNotRepeated.With(resources, "what has created them, such as a request of the body or a scripted disk fault"))
 }
 
 // concludeOutage is called when no operation succeeds any more. A class that has grown until then has
@@ -121,9 +118,14 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 		}
 	}
 	sched.Enter()
-	defer sched.Leave()
-	c := suspects[0]
-	l.w.Warn(notice.LeakWithoutLoad.With(notice.Host(c.Host), c.Kind, text.WithoutNumbers(l.workloads[0].ops[0].lastError)))
+	c := l.workloads[0]
+	f := c.failure("repeated "+c.ops[0].Name, "operation %q no longer succeeds when NoLeaks repeats it: %s", c.ops[0].Name, c.ops[0].lastError)
+	f.Kind = event.FailedCheck
+	mayStayDown := slices.ContainsFunc(l.w.CheckedHosts(), Host.OnBadDisk)
+	sched.Leave()
+	if !mayStayDown {
+		l.w.fatalUnlessKnown(f)
+	}
 }
 
 func (l *leakCheck) reportGrowth(c leaks.Class, members []leaks.Resource, evidence string) {
@@ -131,7 +133,7 @@ func (l *leakCheck) reportGrowth(c leaks.Class, members []leaks.Resource, eviden
 		return
 	}
 	sched.Enter()
-	l.w.Note("if these grow with the data by design, or fill a large pool, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
+	l.w.Note("if these grow with the data by design, or fill a large pool, pass dst.AllowLeak to dst.Run")
 	sched.Leave()
 	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: evidence})
 }

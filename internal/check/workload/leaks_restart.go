@@ -1,11 +1,9 @@
 package workload
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -33,7 +31,7 @@ func classesOf(list []growth) (classes []leaks.Class) {
 func (l *leakCheck) canRestart(c leaks.Class) bool {
 	sched.Enter()
 	defer sched.Leave()
-	return c.Kind == leaks.File && !l.w.terms.NoRestarts && l.w.Host(c.Host).HasMain()
+	return c.Kind == leaks.File && l.w.Host(c.Host).HasMain()
 }
 
 // judgeByRestart reports the growing classes of files that their hosts do not open again.
@@ -56,9 +54,7 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 			restarted = append(restarted, c.Host)
 			l.restart(c.Host)
 		}
-		if l.census().Reopens(c.Process, files) {
-			l.doubt(c, files, notice.LeakOrData)
-		} else {
+		if !l.hasFailed() && !l.census().Reopens(c.Process, files) {
 			l.reportGrowth(c, files, g.evidence)
 		}
 	}
@@ -68,7 +64,7 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 func (l *leakCheck) restart(host string) {
 	w := l.w
 	sched.Enter()
-	w.facts.RestartedAt = cmp.Or(w.facts.RestartedAt, w.sw.Elapsed())
+	w.Note("NoLeaks has crashed and restarted host " + host + ", to see whether it needs the files that it keeps open")
 	w.Logf("NoLeaks: restart of %s, to see which files it needs", host)
 	h := w.Host(host)
 	w.Interrupt(h, point.Crash)

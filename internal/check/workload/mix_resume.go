@@ -66,7 +66,7 @@ func (w *Checker) stopIfReached(within time.Duration, goal func() error) {
 	w.goal.Lock()
 	defer w.goal.Unlock()
 	sched.Enter()
-	w.sw.SetLimit(min(w.sw.Elapsed()+within+maxTCPWait, forever))
+	w.sw.ExtendLimit(min(within, forever) + maxTCPWait)
 	sched.Leave()
 	if goal() != nil {
 		return

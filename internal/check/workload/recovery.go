@@ -38,19 +38,19 @@ func (c *Clients) checkRecovery() {
 	sched.Enter()
 	c.asIfFaulted = w.faults == 0 && !w.terms.FaultFree && w.request.ListsLoadAfterFaults(c.number)
 	isDue := w.faulted() || c.asIfFaulted
-	underLoad := w.terms.AllBatches
+	underLoad := w.isControlLoad()
 	if !underLoad && isDue && w.healed() {
 		underLoad = c.keeps(trial.LoadAfterFaults)
 	}
 	w.facts.Loaded = trial.Period{From: w.sw.Elapsed(), To: forever}
 	sched.Leave()
-	spared := underLoad && !w.terms.AllBatches && !w.affords(loadAfterFaults)
+	spared := underLoad && !w.isControlLoad() && !w.affords(loadAfterFaults)
 	underLoad = underLoad && !spared
 	if underLoad && c.subset != nil { // before another operation can repair anything
 		c.narrow()
 		c.checkUnderLoad(c.subset)
 	}
-	if c.succeedAll(c.ops, "still fails "+c.afterPatience(), tour{hurried: func() bool { return spared }}) && underLoad {
+	if c.succeedAgain(tour{hurried: func() bool { return spared }}) && underLoad {
 		c.checkUnderLoad(c.ops)
 	}
 	c.checkReturns()
@@ -59,6 +59,9 @@ func (c *Clients) checkRecovery() {
 	w.facts.Complete = w.terms.Alone == 0
 	w.facts.Loaded.To = w.sw.Elapsed() - 1
 }
+
+// isControlLoad reports whether the run only collects the errors of as much load as another one has had.
+func (w *Checker) isControlLoad() bool { return w.terms.BatchRounds > 0 }
 
 // faulted reports whether the run has had a fault. It is called in kernel context.
 func (w *Checker) faulted() bool { return w.faults > 0 && !w.terms.FaultFree }
@@ -137,6 +140,7 @@ func (c *Clients) succeedAll(m mix, predicate string, t tour) bool {
 		failed := c.succeedAs(client, m, t, failing)
 		for _, op := range m {
 			if a := failed[op]; a != nil {
+				c.noteStock(a)
 				c.w.fatalUnlessKnown(failing(a))
 			}
 		}
@@ -148,6 +152,20 @@ func (c *Clients) succeedAll(m mix, predicate string, t tour) bool {
 		}
 	}
 	return true
+}
+
+// noteStock explains the failure of an operation that has stopped working although there was no fault.
+func (c *Clients) noteStock(a *attempt) {
+	sched.Enter()
+	defer sched.Leave()
+	if !c.w.faulted() && a.op.succeeded > 0 {
+		c.w.Note("the test also fails without faults; if the operation uses up a stock by design, have it return nil for that refusal")
+	}
+}
+
+// succeedAgain is succeedAll for all operations, after the faults.
+func (c *Clients) succeedAgain(t tour) bool {
+	return c.succeedAll(c.ops, "still fails "+c.afterPatience(), t)
 }
 
 // A tour says how succeedAll takes the clients through the operations.

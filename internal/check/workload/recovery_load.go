@@ -68,16 +68,16 @@ func (c *Clients) checkUnderLoad(m mix) {
 		c.w.out.BatchSteps += c.w.sw.Steps() - start
 	}
 	sched.Leave()
-	switch terms := c.w.terms; {
-	case len(lasting) == 0 || terms.AllBatches:
+	switch {
+	case len(lasting) == 0 || c.w.isControlLoad():
 		return
 	case len(m) < len(c.ops): // what the other operations do not repair is left to the check of the full mix
-		c.succeedAll(c.ops, "still fails "+c.afterPatience(), tour{})
+		c.succeedAgain(tour{})
 		c.runBatch(c.ops, c.batchRounds(false))
 		after := resultsOf(c.runBatch(m, c.batchRounds(false)))
 		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Repaired(after) })
-	case terms.MoreLoad:
-		c.noteFading(lasting, load)
+	default:
+		lasting = c.withoutFading(lasting, load)
 	}
 	for _, s := range lasting {
 		c.reportLasting(m, s, batches[len(batches)-1][s.First])
@@ -98,13 +98,15 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		rounds := c.batchRounds(first)
 		// The errors of the first batch are mostly those of broken connections, and do not recur.
 		rare := len(batches) > 1 && slices.ContainsFunc(lasting, recovery.Symptom.Rare)
-		if rare || !first && w.terms.LongBatches {
+		if rare {
 			rounds = c.longRounds()
+		} else if !first {
+			rounds = max(rounds, w.terms.BatchRounds)
 		}
 		batches = append(batches, c.runBatch(m, rounds))
 		sched.Enter()
 		defer sched.Leave()
-		w.facts.RareError = w.facts.RareError || rare
+		w.facts.BatchRounds = max(w.facts.BatchRounds, rounds)
 		batch, errs := resultsOf(batches[len(batches)-1]), recovery.Errors{}
 		if !first {
 			batch.AddFrequent(w.facts.Errors)
@@ -112,14 +114,14 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
 		lasting = slices.DeleteFunc(lasting, known)
 		recursRarely := !first && slices.ContainsFunc(lasting, isInfrequent)
-		if recursRarely && !w.terms.AllBatches && !w.affords(rareErrors) {
+		if recursRarely && !w.isControlLoad() && !w.affords(rareErrors) {
 			lasting = slices.DeleteFunc(lasting, isInfrequent)
 		}
 		for _, s := range lasting {
 			errs[s.Error] = true
 		}
 		earlier = append(earlier, errs)
-		return len(lasting) == 0 && !w.terms.AllBatches
+		return len(lasting) == 0 && !w.isControlLoad()
 	}
 	recovered := w.poll(c.load.Patience, time.Second, c.load.Patience/3, clean)
 	for !recovered && len(batches) < recovery.MinBatches {
@@ -131,19 +133,13 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 // isInfrequent reports whether an error hits few calls, as one by design usually does.
 func isInfrequent(s recovery.Symptom) bool { return 4*s.Failures < s.Calls }
 
-// noteFading is the part of a control that runs four times the load so far. A read of what a failed
-// write has never stored becomes rare as other writes succeed, while damage keeps its share.
-func (c *Clients) noteFading(lasting []recovery.Symptom, before recovery.Batch) {
+// withoutFading runs four times the load so far, and drops the errors that become rare. A read of what a
+// failed write has never stored does so as other writes succeed, while damage keeps its share.
+func (c *Clients) withoutFading(lasting []recovery.Symptom, before recovery.Batch) []recovery.Symptom {
 	rounds := c.rounds() + len(before)/c.load.Clients
 	c.runBatch(c.ops, 3*rounds)
 	after := resultsOf(c.runBatch(c.ops, rounds))
-	sched.Enter()
-	defer sched.Leave()
-	for _, s := range lasting {
-		if s.Fades(before, after) {
-			c.w.facts.Fading = append(c.w.facts.Fading, s.Error)
-		}
-	}
+	return slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return s.Fades(before, after) })
 }
 
 // lastingFailure returns the failure for a symptom of the last batch, with its first attempt.

@@ -2,176 +2,130 @@ package workload
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
-// idleBeforeStop precedes the stop that confirms a failed one. The Shutdown of net/http waits up to
-// 5 seconds for a connection that a client has dialed and not yet used.
-const idleBeforeStop = 6 * time.Second
+// stopper returns the first workload with the check Stops, or nil. It is called in kernel context.
+func (w *Checker) stopper() *Clients {
+	i := slices.IndexFunc(w.workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 })
+	if i < 0 {
+		return nil
+	}
+	return w.workloads[i]
+}
 
 // checkStops stops the hosts. A host may need another one to stop well, as to leave a cluster. So an
-// appeal confirms a failed stop by a run in which that host stops first.
-func (c *Clients) checkStops() {
-	w := c.w
-	w.persist(time.Minute, func() bool { return !w.retrying() })
+// appeal confirms a failed stop by a run without the earlier ones.
+func (w *Checker) checkStops() {
 	sched.Enter()
+	isWanted := w.stopper() != nil
 	hosts := w.CheckedHosts()
-	dialed := w.dialed()
 	sched.Leave()
-	if i := slices.IndexFunc(hosts, func(h Host) bool { return h.String() == w.terms.StopsFirst }); i >= 0 {
-		time.Sleep(idleBeforeStop) //dst:ignore wallclock virtual: it runs in a world
-		hosts = slices.Concat(hosts[:i], hosts[i+1:], hosts[i:i+1])
+	if !isWanted || !w.affords(gracefulStops) {
+		return
 	}
+	w.persist(time.Minute, func() bool { return !w.retrying() })
 	for _, h := range slices.Backward(hosts) {
-		if !slices.Contains(w.terms.StopsWell, h.String()) {
-			c.checkStop(h, dialed)
+		if !slices.Contains(w.terms.Spared, h.String()) {
+			w.checkStop(h)
 		}
 	}
 }
 
-func (c *Clients) checkStop(h Host, dialed map[dial]bool) {
-	w := c.w
-	var gaveUp []event.Frame // the call of http.Server.Shutdown that has abandoned a client
+func (w *Checker) checkStop(h Host) {
 	sched.Enter()
-	b, checked := h.Life(), h.UnderTest() != nil && h.HasMain() && !h.Paused()
-	signal, grace := h.StopPolicy()
-	if checked {
-		w.stopping = true
-		began := w.sw.Elapsed()
-		b.OnEnd = func() { w.noteAbandonedWait(h, began) }
-		b.OnGiveUp = func(call []event.Frame) {
-			if !w.awaitsOnlyPeers(h, dialed) {
-				gaveUp = call
-				return
-			}
-			w.Warn(notice.StopWaitsForPeers.With(event.Innermost(call)))
-		}
-		b.Overdue = func() {
-			f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), grace, h.StopSignal())
-			f.Host = h.String()
-			w.stopUnlessKnown(w.Blame(f, h.MainGoroutine()))
-		}
-	} else if b.Stopping && b.End != nil && b.End.FailedStop(signal) {
-		w.Warn(notice.StopByTest.With(notice.Host(h.String())))
-	}
+	isChecked := h.UnderTest() != nil && h.HasMain() && !h.Paused()
+	w.stopping = w.stopping || isChecked
+	w.failedStop = nil
 	sched.Leave()
-	if !checked {
+	if !isChecked {
 		return
 	}
 	h.Stop()
-	if f := c.stopFailure(h, b, signal, gaveUp); f != nil {
+	sched.Enter()
+	f := w.failedStop
+	if f != nil && h.Life().End.Err == nil && f.Kind == event.EarlyExit { // its output is complete only now
+		h.LastOutput().AddTo(f)
+	}
+	if f != nil && !w.Failed() && !w.out.IsKnown(*f) {
+		w.facts.FailedStop = f
+	}
+	if w.facts.FailedStop == nil {
+		w.facts.Stopped = append(w.facts.Stopped, h.String())
+	}
+	sched.Leave()
+	if f != nil {
 		w.fatalUnlessKnown(*f)
 	}
 }
 
-// A dial is a connection from one host to a port of another.
-type dial struct {
-	client, server string
-	port           uint16
-}
-
-// dialed returns the connections that the hosts under test hold as clients. It is called in kernel context.
-func (w *Checker) dialed() map[dial]bool {
-	all := map[dial]bool{}
-	for _, h := range w.CheckedHosts() {
-		p := h.UnderTest()
-		if p == nil {
-			continue
-		}
-		for _, d := range p.Descriptors() {
-			if c := d.Connection; c != nil && d.Client && c.Server != c.Client {
-				all[dial{c.Client, c.Server, c.ServerAddr.Port()}] = true
-			}
-		}
-	}
-	return all
-}
-
-// awaitsOnlyPeers reports whether all connections that a stopping host is draining come from peers:
-// hosts that it has itself dialed on the same port. Replicas keep streams and spare connections to each
-// other, and must survive their loss anyway, so they are owed no patience. It is called in kernel context.
-func (w *Checker) awaitsOnlyPeers(h Host, dialed map[dial]bool) bool {
-	listening, _ := w.net.Lookup(h.String()).Listening()
-	found := false
-	for _, d := range h.UnderTest().Descriptors() {
-		c := d.Connection
-		if c == nil || d.Client {
-			continue
-		}
-		port := c.ServerAddr.Port()
-		// Shutdown closes its listeners first, so an open one belongs to another server.
-		if slices.ContainsFunc(listening, func(a netip.AddrPort) bool { return a.Port() == port }) {
-			continue
-		}
-		if !dialed[dial{h.String(), c.Client, port}] {
-			return false
-		}
-		found = true
-	}
-	// Shutdown polls only twice a second, so it can time out after the last connection has ended.
-	return found || hasPeer(h, dialed)
-}
-
-func hasPeer(h Host, dialed map[dial]bool) bool {
-	for d := range dialed {
-		if d.client == h.String() && dialed[dial{d.server, d.client, d.port}] {
-			return true
-		}
-	}
-	return false
-}
-
-// noteAbandonedWait warns if a process ends while its shutdown, which began at the given time, has long
-// been waiting for a WaitGroup. A timeout has then cut the wait short. It is called in kernel context.
-func (w *Checker) noteAbandonedWait(h Host, began time.Duration) {
-	const long = time.Second
-	p := h.UnderTest()
-	if p == nil || w.Failed() || w.sw.Elapsed()-began < long {
-		return
-	}
-	for _, g := range inventory.New(w.sw).Goroutines(p.Scheduled()) {
-		if g.State == "sync.WaitGroup.Wait" && g.Since >= began && w.sw.Elapsed()-g.Since >= long {
-			w.Warn(notice.StopGaveUp.With(notice.Host(h.String()), event.Innermost(g.Frames)))
-		}
-	}
-}
-
-// stopFailure returns the failure for a process that the check has stopped, or nil.
-func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal, gaveUp []event.Frame) *event.Failure {
-	sched.Enter()
-	defer sched.Leave()
-	if b.End == nil {
+// FailedStop is called in kernel context when the host's process is about to end. If that is a stop which
+// the check Stops objects to, it returns the failure, for the rule on endings to judge. The check's own
+// stops come after the recovery, so it judges those itself, and only a disk error excuses them.
+func (w *Checker) FailedStop(h Host, e life.Ending) *event.Failure {
+	c, p := w.stopper(), h.Life()
+	if c == nil || !p.Terminating() || h.UnderTest() == nil || !h.HasMain() {
 		return nil
 	}
-	if !b.End.FailedStop(signal) && gaveUp == nil {
-		if b.End.CanceledWork() {
-			c.w.Warn(notice.StopCanceledWork.With(notice.Host(h.String()), text.WithoutNumbers(b.End.Text)))
+	f := c.judgeStop(h, e)
+	if !w.stopping {
+		return f
+	}
+	if e.Cause == life.Overdue || !p.HadBadDisk() { // Close is right to report a write that has failed earlier
+		w.failedStop = f
+	}
+	return nil
+}
+
+// judgeStop returns the failure for a process that is ending after a request to terminate, or nil.
+func (c *Clients) judgeStop(h Host, e life.Ending) *event.Failure {
+	p := h.Life()
+	if e.Cause == life.Overdue {
+		f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), h.StopTimeout(), life.SignalName(p.StopSignal))
+		f.Host = h.String()
+		return new(c.w.Blame(f, h.MainGoroutine()))
+	}
+	if e.Cause != life.Returned && e.Cause != life.Exited {
+		return nil
+	}
+	how := "it " + strings.ReplaceAll(e.Text, "\n", "; ")
+	cut := slices.IndexFunc(p.Timeouts, func(t life.Timeout) bool { return !t.Harmless })
+	switch {
+	case cut >= 0:
+		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", p.Timeouts[cut].Call, how)
+	case len(p.Timeouts) > 0: // an error only reports that timeout
+		return nil
+	case !e.FailedStop(p.StopSignal):
+		wait, found := c.w.abandonedWait(h)
+		if !found {
+			return nil
 		}
-		return nil
+		how = fmt.Sprintf("it gave up on the goroutines that a WaitGroup (%v) waited for, and %s", wait, how)
 	}
-	if b.HadBadDisk() { // Close is right to report a write that has failed earlier
-		c.w.Warn(notice.StopOnBadDisk.With(notice.Host(h.String())))
-		return nil
-	}
-	how := "it " + strings.ReplaceAll(b.End.Text, "\n", "; ")
-	if gaveUp != nil {
-		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", gaveUp[0], how)
-	}
-	f := c.failure("failed stop of "+h.String(), "host %s did not stop cleanly after %s: %s", h.String(), h.StopSignal(), how)
-	if f.Kind, f.Host = event.EarlyExit, h.String(); b.End.Err == nil {
-		h.LastOutput().AddTo(&f)
-	}
-	c.w.facts.FailedStop = &f
+	f := c.failure("failed stop of "+h.String(), "host %s did not stop cleanly after %s: %s", h.String(), life.SignalName(p.StopSignal), how)
+	f.Kind, f.Host = event.EarlyExit, h.String()
 	return &f
+}
+
+// abandonedWait returns where the stop of an idle process has long been waiting for a WaitGroup, as the
+// process ends. A timeout has then cut the wait short. Under load, that is what such a timeout is for.
+func (w *Checker) abandonedWait(h Host) (place event.Frame, found bool) {
+	const long = time.Second
+	began := h.Life().StopBegan
+	if !w.stopping || w.sw.Elapsed()-began < long {
+		return place, false
+	}
+	for _, g := range inventory.New(w.sw).Goroutines(h.UnderTest().Scheduled()) {
+		if g.State == "sync.WaitGroup.Wait" && g.Since >= began && w.sw.Elapsed()-g.Since >= long {
+			return event.Innermost(g.Frames), true
+		}
+	}
+	return place, false
 }

@@ -176,9 +176,6 @@ func (c *Clients) perform(t turn) *attempt {
 	w := c.w
 	w.sw.Cancel(&a.giveUp)
 	c.inFlight--
-	if w.teardown != nil {
-		w.teardown.performed(a)
-	}
 	w.Probe(trial.Site{Kind: probing.Operation, Name: t.op.Name}, a.succeeded)
 	if a.succeeded {
 		t.op.succeeded++

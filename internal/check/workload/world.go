@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/internal/check/life"
@@ -23,6 +22,7 @@ type World interface {
 	Chaos() *chaos.Engine // the latest, or nil
 	SetChaos(*chaos.Engine)
 	HealAll()
+	AwaitReturns() // blocks until the hosts that have failed or restarted are back
 
 	Recorder() *record.Recorder // nil unless events were requested
 	StopRecording()
@@ -31,10 +31,7 @@ type World interface {
 	Blame(f event.Failure, goroutine uint32) event.Failure
 	Fail(event.Failure)
 	Failed() bool
-	InScript() bool                 // the caller runs the body, or a function other than an operation that it gave to a host
-	InOperation() bool              // it runs an operation, or a function that one has given to a host
-	HostName(*sched.Process) string // "" for the test
-	Stop()                          // ends the world after a failure
+	Stop() // ends the world after a failure
 	Probe(site trial.Site, ok bool)
 }
 
@@ -44,13 +41,14 @@ type Host interface {
 	Boots() int
 	Life() *life.Process    // of the running process, or else the last one
 	UnderTest() Process     // nil unless the host is up, and runs the user's code
+	OnBadDisk() bool        // it keeps stopping, as a lasting fault of its disk allows
 	Installed() bool        // that code is a real executable
 	Tasks() map[uint32]bool // the goroutines that run main and the test's own functions
 	MainGoroutine() uint32  // or 0
 
 	Start(Origin, func()) Task // the host must be up
 	Stop()                     // blocks, as dst.Host.Stop does
-	StopPolicy() (signal syscall.Signal, grace time.Duration)
+	StopTimeout() time.Duration
 
 	Log(line string)                 // adds a line to the host's log
 	Logf(format string, args ...any) // logs an event, with the host as its subject

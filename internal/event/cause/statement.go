@@ -158,9 +158,6 @@ var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pi
 var unreachable = regexp.MustCompile(`(?i)connection (refused|reset)|broken pipe|no route to host|no such host|` +
 	`is unreachable|unavailable|timed out|i/o timeout|deadline exceeded|\b(dial|connect)(ing)?\b`)
 
-// IsUnreachable reports whether a message has the error of a server that cannot be reached.
-func IsUnreachable(message string) bool { return unreachable.MatchString(message) }
-
 // IsOutage reports whether a failure has the error of a server that is down or stuck.
 func IsOutage(f *event.Failure) bool { return outage.MatchString(Statement(f)) }
 

@@ -29,12 +29,7 @@ func (r *Recorder) Watch(w event.Window) {
 	r.reads = map[stream]event.SocketRead{}
 	r.earlier = map[uint32][]event.SharedAccess{}
 	hook.Of(r.world).ObserveAccesses(r.world, func(object uintptr, kind hook.Access, word uint32) {
-		if kind == hook.AccessClose { // both wake a receiver
-			kind = hook.AccessSend
-		}
-		if kind <= hook.AccessReceive {
-			r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
-		}
+		r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
 	})
 }
 

@@ -12,30 +12,24 @@ import (
 
 // Terms say how a run that package appeal requests differs from the ordinary run of its seed.
 type Terms struct {
-	Replaces string // the failure of the run before this one, or ""
-	Excuses  life.Excuses
-	Quiet    hook.Quiet
+	Inexcusable []life.Exit // that a fault-free run has had
+	Quiet       hook.Quiet
 
-	// These fields take back experiments of the ready-made checks.
+	// These fields take back experiments of the ready-made checks, or apply what a control run has shown.
 	FullMix         bool            // no workload is narrowed
 	NoRepetitions   bool            // for NoLeaks
 	CalmRepetitions bool            // they have no faults
-	NoRestarts      bool            // of its suspects
-	StopsFirst      string          // a host, for Stops
-	StopsWell       []string        // the hosts that have done so when they stopped first, and are left running
-	Usual           recovery.Errors // that a control run has had or seen fade
+	Finalizers      bool            // hosts have them, and NoLeaks runs them
+	Spared          []string        // the hosts that Stops leaves running
+	Usual           recovery.Errors // that a fault-free run has had
 
 	// These fields are for control runs, which are only evidence about another run.
 	FaultFree      bool          // see Input.FaultFree
 	Limit          time.Duration // if not 0, replaces the limit on virtual time
-	OperationsOnly bool          // NoLeaks and Stops are left out
+	OperationsOnly bool          // the checks that follow the body are left out
 	Alone          uint64        // if not 0, the workload with this number only tries its subset
-	AllBatches     bool          // Recovers runs as much load as for a lasting error
-	LongBatches    bool          // as for a rare one
-	MoreLoad       bool          // the load goes on after a lasting error
-	HighCounts     bool          // the operations outside a subset seem more frequent
-	ResumeMixes    bool          // they resume when Eventually runs out of time, and it goes on
-	WatchTeardown  bool          // the run sets CheckFacts.TornDown and LastClose, and is otherwise the same
+	BatchRounds    int           // if not 0, Recovers runs all its batches, with at least so many rounds
+	MakesUp        bool          // the operations outside a subset seem more frequent, and resume for Eventually
 }
 
 // FaultFree returns the input for a whole run of the same seed without faults. Chaos injects none,
@@ -79,39 +73,28 @@ type Facts struct {
 // CheckFacts say which experiments the ready-made checks have made, and what they have seen. Times
 // count from the start of the world.
 type CheckFacts struct {
-	Faulted  bool // the run has had a fault
 	Violated bool // an oracle has found a violation
 	Narrowed []NarrowedMix
 
-	Resumed     bool // Terms.ResumeMixes has taken effect
+	Resumed     bool // Terms.MakesUp has resumed operations
 	GoalReached bool // the wait has then succeeded
 
-	RepeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
-	RestartedAt time.Duration  // when NoLeaks first restarted a suspect, or 0
-	FailedStop  *event.Failure // or nil
+	RepeatedAt time.Duration  // when NoLeaks began to repeat the workload, or 0
+	FailedStop *event.Failure // of one of the stops that Stops has made itself, or nil
+	Stopped    []string       // the hosts that it has stopped before that
 
 	// UntimelyFaults is set if the repetitions have faults that the test's checks may not expect. Either
 	// the test has scripted them for another time, or it has added an invariant after those of Chaos.
 	UntimelyFaults bool
 
-	// TornDown is set if the first failure is due to something that the test closed after its workload.
-	TornDown bool
-
-	// LastClose is where the test last closed something that a host's workload uses, after that workload.
-	LastClose event.Frame
-
 	// These fields are about Recovers.
-	Errors    recovery.Errors  // of the operations
-	Load      recovery.Batch   // the calls of all batches
-	Loaded    Period           // in which it has last run its batches
-	RareError bool             // has made it run a long batch
-	Lasting   *LastingError    // that it has reported, or nil
-	Fading    []recovery.Error // under Terms.MoreLoad
-	Complete  bool             // the run got as far as a control run has to
+	Errors      recovery.Errors // of the operations
+	Load        recovery.Batch  // the calls of all batches
+	Loaded      Period          // in which it has last run its batches
+	BatchRounds int             // of the longest of them
+	Lasting     *LastingError   // that it has reported, or nil
+	Complete    bool            // the run got as far as a control run has to
 }
-
-// Extended reports whether the checks have begun to add operations that the test does not wait for.
-func (f *CheckFacts) Extended() bool { return f.RepeatedAt > 0 || f.Resumed }
 
 // A NarrowedMix is a workload that has ended with a subset of its operations.
 type NarrowedMix struct {

@@ -79,7 +79,7 @@ type Hooks struct {
 	Panicked func(event.Failure)
 
 	// Recovered is called in kernel context for each runtime error that a host has recovered from
-	// without meaning to, in place of failing the seed.
+	// without meaning to, in place of failing the seed. Other recovered panics then pass.
 	Recovered func(event.Failure)
 
 	// Loading is called outside of the world, around the loading of a directory of Host.CacheDir.
@@ -100,10 +100,6 @@ type Hooks struct {
 
 	// Visited is called in kernel context at each fault point, from the start of the run.
 	Visited func(*track.Visit, *point.Verdict)
-
-	// Returned is called in kernel context at each point up to which calls such as t.Error count:
-	// when the body returns, and again if work that it started ran later.
-	Returned func()
 
 	// Finished is called outside of the world, however the run ended.
 	Finished func(*Outcome)

@@ -231,6 +231,11 @@ func (e *Engine) act(change func()) {
 // Faulty reports whether a fault of e, which may be nil, is in effect.
 func (e *Engine) Faulty() bool { return e != nil && len(e.active) > 0 }
 
+// InEffect reports whether the fault with a number has yet to end.
+func (e *Engine) InEffect(number int) bool {
+	return slices.ContainsFunc(e.active, func(f *fault) bool { return f.Number == number })
+}
+
 // Count returns how many faults of the given kinds have been injected. If the set has crashes or
 // power losses, a fault of any kind counts once for each host that it has taken down in that way.
 func (e *Engine) Count(set Kinds) (n int) {

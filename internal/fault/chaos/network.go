@@ -89,6 +89,7 @@ func damagePackets(f *fault, d *sched.Stream) {
 func narrowLink(f *fault, d *sched.Stream) {
 	host := f.claim(uplink).String()
 	rate, previous := simnet.Rate{Bandwidth: 50_000 << d.N(8)}, f.e.net.Uplink(host)
+	f.Slows = true
 	f.describe("%s's uplink was limited to %v", host, rate)
 	f.begin = func() { f.e.net.SetUplink(host, rate) }
 	f.end = func() { f.e.net.SetUplink(host, previous) }

@@ -72,5 +72,6 @@ type Fault struct {
 	Hosts  []string // empty if the fault affects the whole network
 	Zone   string   // whose hosts it kills, or ""
 	Class  sched.Class
+	Slows  bool   // it narrows the link of its host, which no packet shows
 	Text   string // a past-tense clause, such as "a was paused for 30ms"
 }

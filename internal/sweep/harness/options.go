@@ -24,7 +24,7 @@ type Options struct {
 	Replay *saved.Failure // runs in place of the default seeds, or nil
 
 	// These fields are for a tool that supplies the test itself, such as dst hunt.
-	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
+	Hooks *trial.Hooks     // of every run, or nil
 	Tool  report.Presenter // if set, the test prints no reports, and neither saves nor replays failures
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cpu"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/appeal"
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
@@ -53,8 +52,6 @@ type run struct {
 // part of the outcome and does not affect the test's status.
 func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
 	before, parallel := rn.state.set(status{}), len(*rn.state.parallel)
-	var atReturn status
-	var errorsAtReturn int
 	var log tap
 	if rn.opts.Hooks != nil {
 		draws := req.Draws
@@ -76,7 +73,6 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		log.known = req.Known
 	}
 	starting := req.Starting
-	req.Returned = func() { atReturn, errorsAtReturn = rn.state.get(), len(log.errors) }
 	req.Starting = func(r trial.Running) {
 		if log.run != nil { // the world starts again, and its first attempt does not count
 			rn.state.rewind(status{logged: before.logged})
@@ -94,12 +90,6 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		fmt.Fprint(rn.t.Output(), string(line))
 	}
 	after := rn.state.set(before)
-	if o.Returned {
-		if after.failed != atReturn.failed || len(log.errors) > errorsAtReturn {
-			o.Notices.Add(notice.LateError.With())
-		}
-		after, log.errors = atReturn, log.errors[:errorsAtReturn]
-	}
 	logged = rn.state.since(before)
 	if len(*rn.state.parallel) > parallel { // package testing would wait for them forever
 		*rn.state.parallel = (*rn.state.parallel)[:parallel]

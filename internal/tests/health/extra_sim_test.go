@@ -3,6 +3,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -12,7 +13,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/oracle"
 	"github.com/dstkit/dst/probe"
@@ -74,25 +74,6 @@ func panicsLate(late bool) {
 	}
 }
 
-// waitOn starts a goroutine on a host that ends with the result.
-func waitOn(h *dst.Host) (cancel func()) {
-	done := make(chan struct{})
-	h.Go(func() { <-done })
-	return func() { close(done) }
-}
-
-// sharedChannel returns functions that look at a channel and close it.
-func sharedChannel() (operate func(bool, error), finish func()) {
-	done := make(chan struct{})
-	operate = func(bool, error) {
-		select {
-		case <-done:
-		default:
-		}
-	}
-	return operate, func() { close(done) }
-}
-
 func TestFailureInRepetitionCounts(t *testing.T) {
 	for name, test := range map[string]func(*dst.World) repeated{
 		"panic of the server": func(*dst.World) repeated { return repeated{serve: panicsLate} },
@@ -123,40 +104,6 @@ func TestFailureInRepetitionCounts(t *testing.T) {
 				},
 			}
 		},
-		"the body closes something on another host": func(*dst.World) repeated {
-			operate, finish := sharedChannel()
-			return repeated{serve: panicsLate, operate: operate, finish: finish}
-		},
-		"the body ends a goroutine that serves nothing": func(w *dst.World) repeated {
-			return repeated{operate: func(late bool, _ error) { panicsLate(late) }, finish: waitOn(w.Host("app"))}
-		},
-		"the body restarts an unused host": func(w *dst.World) repeated {
-			return repeated{operate: func(late bool, _ error) { panicsLate(late) }, finish: w.Host("spare", backend).Restart}
-		},
-		"the body cancels a context of its own": func(w *dst.World) repeated {
-			lastRequest := func() {
-				ctx, cancel := context.WithCancel(context.Background())
-				go func() { <-ctx.Done() }()
-				cancel()
-				<-ctx.Done()
-			}
-			return repeated{
-				operate: func(late bool, _ error) { panicsLate(late) },
-				finish:  func() { w.Host("app").Do(lastRequest) },
-			}
-		},
-		"the operation has worked since the body closed something": func(*dst.World) repeated {
-			calls := 0
-			operate, finish := sharedChannel()
-			return repeated{
-				finish: finish,
-				operate: func(bool, error) {
-					operate(false, nil)
-					calls++
-					panicsLate(calls == 40)
-				},
-			}
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) { test(w).run(w) }, dst.Seeds(1), dst.Twice(), dst.ExpectFailure("the late bug"))
@@ -175,95 +122,25 @@ func TestOperationMustReturnInRepetition(t *testing.T) {
 	}, dst.Seeds(1), dst.ExpectFailure(`"request" has not returned`))
 }
 
+func init() {
+	child.Tests["closes its client"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			ctx, cancel := context.WithCancel(context.Background())
+			defer cancel()
+			alone(func(w *dst.World) func(int) error {
+				cache := fileCache(20)(w)
+				return func(id int) error { return cmp.Or(ctx.Err(), cache(id)) }
+			})(w)
+		}, dst.Seeds(1))
+	}
+}
+
 func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
-	testbin.ExpectNotice(t, "[leak-or-pool]")
-	failOnError := func(w *dst.World, err error) {
-		if err != nil {
-			w.Failf("unexpected error: %v", err)
-		}
-	}
-	openLog := func(w *dst.World) (log *os.File) {
-		w.Host("app").Do(func() { log, _ = os.Create("/log") })
-		return log
-	}
-	writeTo := func(w *dst.World, log *os.File) func(bool, error) {
-		return func(bool, error) {
-			_, err := log.WriteString("request\n")
-			failOnError(w, err)
-		}
-	}
-	for name, test := range map[string]func(*dst.World) repeated{
-		"a channel that the server sometimes sends on": func(*dst.World) repeated {
-			events := make(chan int, 100)
-			requests := 0
-			return repeated{
-				finish: func() { close(events) },
-				serve: func(bool) {
-					requests++
-					if requests%10 == 0 {
-						events <- requests
-					}
-				},
-			}
-		},
-		"a context that nothing waits for": func(w *dst.World) repeated {
-			ctx, cancel := context.WithCancel(context.Background())
-			return repeated{finish: cancel, operate: func(bool, error) { failOnError(w, ctx.Err()) }}
-		},
-		"a context": func(w *dst.World) repeated {
-			ctx, cancel := context.WithCancel(context.Background())
-			w.Host("app").Go(func() { <-ctx.Done() })
-			return repeated{finish: cancel, operate: func(bool, error) { failOnError(w, ctx.Err()) }}
-		},
-		"a file, on its host": func(w *dst.World) repeated {
-			log := openLog(w)
-			return repeated{operate: writeTo(w, log), finish: func() { w.Host("app").Do(func() { _ = log.Close() }) }}
-		},
-		"a file, in the body": func(w *dst.World) repeated {
-			log := openLog(w)
-			return repeated{operate: writeTo(w, log), finish: func() { _ = log.Close() }}
-		},
-		"a file, through a goroutine that waits for that": func(w *dst.World) repeated {
-			log := openLog(w)
-			done := make(chan struct{})
-			w.Host("app").Do(func() {
-				go func() {
-					<-done
-					_ = log.Close()
-				}()
-			})
-			return repeated{operate: writeTo(w, log), finish: func() { close(done) }}
-		},
-		"a worker that the operation waits for": func(w *dst.World) repeated {
-			jobs := make(chan int)
-			done := make(chan struct{})
-			w.Host("app").Go(func() {
-				for {
-					select {
-					case <-jobs:
-					case <-done:
-						return
-					}
-				}
-			})
-			return repeated{operate: func(bool, error) { jobs <- 1 }, finish: func() { close(done) }}
-		},
-		"the network": func(w *dst.World) repeated {
-			return repeated{
-				operate: func(_ bool, err error) { failOnError(w, err) },
-				finish:  func() { w.Net().Partition([]string{"backend"}) },
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dst.Run(t, func(w *dst.World) { test(w).run(w) }, dst.Seeds(1), dst.Twice())
-		})
-	}
+	child.Run(t, "closes its client").Has(t, "no longer succeeds when NoLeaks repeats it: context canceled", "leave the hosts running and their clients open")
 }
 
 // These checks hold only outside of the test's faults, which the repetitions bring back.
 func TestRepeatedFaultsDoNotFailLaterChecks(t *testing.T) {
-	testbin.ExpectNotice(t, "[leak-or-pool]")
 	t.Run("operation", func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			repeated{
@@ -379,7 +256,6 @@ func TestFailureInControlRunCounts(t *testing.T) {
 }
 
 func TestControlRunLacksTheFaultsThatTheTestExpects(t *testing.T) {
-	testbin.ExpectNotice(t, "[exit-restarted]")
 	for name, test := range map[string]restarted{
 		"the body expects faults": {faults: crashesOfChaos, serve: checkNothing, finish: checkExits},
 		"the body panics on a host without its scripted fault": {
@@ -413,7 +289,6 @@ func TestFailureDuringStopsNamesThatCheck(t *testing.T) {
 
 // A control run tries a narrowed mix before any other operation has run.
 func TestOperationMayRelyOnTheWarmUp(t *testing.T) {
-	testbin.ExpectNotice(t, "cannot be checked")
 	dst.Run(t, func(w *dst.World) {
 		var expiries []time.Time
 		put := op("put", func() error {

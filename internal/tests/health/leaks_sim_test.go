@@ -10,12 +10,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // alone returns a test without faults, whose one client calls what setup returns.
@@ -86,6 +86,7 @@ func TestLingeringGoroutines(t *testing.T) {
 		})
 	}
 	dst.Run(t, linger(2*time.Minute), dst.Seeds(1))
+	dst.Run(t, linger(20*time.Hour), dst.Seeds(1))
 	dst.Run(t, linger(1000*time.Hour), dst.Seeds(1), dst.ExpectFailure(`goroutine leak: .* started in health.TestLingeringGoroutines`))
 }
 
@@ -208,23 +209,29 @@ func TestUnclosedBody(t *testing.T) {
 	dst.Run(t, test, dst.Seeds(1), dst.AllowLeak("health.fetchAndForget"))
 }
 
-// The repetitions follow the body, which may have closed what the operations use.
-func TestClosedByBody(t *testing.T) {
-	testbin.ExpectNotice(t, "[leak-or-pool]")
-	dst.Run(t, func(w *dst.World) {
-		jobs := make(chan int)
-		defer close(jobs)
-		alone(func(w *dst.World) func(int) error {
-			cache := fileCache(20)(w)
-			return func(id int) error {
-				select {
-				case jobs <- id:
-				default:
+// A finalizer ends the goroutine of a handle that the program has dropped. The bug keeps the handle.
+func TestFinalizerEndsGoroutine(t *testing.T) {
+	type handle struct{ stop chan struct{} }
+	for name, run := range map[string]func(stop chan struct{}){"blocked": func(stop chan struct{}) { <-stop }, "on a ticker": heartbeat} {
+		test := func(bug bool) func(*dst.World) {
+			return alone(func(*dst.World) func(int) error {
+				var kept []*handle
+				return func(int) error {
+					h := &handle{make(chan struct{})}
+					go run(h.stop)
+					runtime.SetFinalizer(h, func(h *handle) { close(h.stop) })
+					if bug {
+						kept = append(kept, h)
+					}
+					return nil
 				}
-				return cache(id)
-			}
-		})(w)
-	}, dst.Seeds(1))
+			})
+		}
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, test(false), dst.Seeds(1), dst.Twice())
+			dst.Run(t, test(true), dst.Seeds(1), dst.ExpectFailure("goroutine leak: .* the number grew"))
+		})
+	}
 }
 
 func TestKnownFailureHidesNoOther(t *testing.T) {
@@ -329,15 +336,16 @@ func (s segments) rotate(l *segmentLog, name string) error {
 	return errors.Join(err, oldest.Close(), os.Remove(oldest.Name()))
 }
 
-// Files that a store does not need after a restart are a leak. The doubt "log segments" is the correct twin.
+// Files that a store does not need after a restart are a leak. Those that it opens again are data.
 func TestSegmentsLeak(t *testing.T) {
 	if testing.Short() {
 		t.Skip("makes long experiments")
 	}
+	dst.Run(t, segments{replays: true, kept: unbounded}.test, dst.Seeds(1))
+	dst.Run(t, segments{kept: unbounded, bootsOnce: true}.test, dst.Seeds(1), dst.ExpectFailure("the log exists"))
 	for name, s := range map[string]segments{
 		"not needed":   {kept: unbounded},
 		"opened twice": {kept: unbounded, replays: true, twice: true},
-		"no restart":   {kept: unbounded, bootsOnce: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dst.Run(t, s.test, dst.Seeds(1), dst.Twice(), dst.ExpectFailure("file leak: .* host store .* the number grew"))

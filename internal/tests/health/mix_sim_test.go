@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // The wrong result needs a long run of one operation, so it shows only in a narrowed mix.
@@ -93,16 +92,13 @@ func cacheHits() ([]dst.Op, func(*dst.Clients) bool) {
 }
 
 func TestNarrowedMixHidesNoJam(t *testing.T) {
-	testbin.ExpectNotice(t, "[stuck-after-mix]")
-	dst.Run(t, drainingQueue(40).run, dst.Seeds(30))
+	dst.Run(t, drainingQueue(40).run, dst.Seeds(30), dst.ExpectFailure(`"the goal" still false`))
 }
 
 func TestNarrowedMixLeavesBacklog(t *testing.T) {
-	testbin.ExpectNotice(t, "cannot be checked")
 	dst.Run(t, drainingQueue(1_000_000).run, dst.Seeds(30))
 }
 
 func TestNarrowedMixLowersAwaitedCount(t *testing.T) {
-	testbin.ExpectNotice(t, "cannot be checked")
 	dst.Run(t, waitingTest(cacheHits).run, dst.Seeds(30))
 }

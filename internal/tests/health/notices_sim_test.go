@@ -5,10 +5,8 @@ package health
 import (
 	"context"
 	"errors"
-	"net/http"
 	"os"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -105,44 +103,10 @@ func byBody(closes bool) func(*dst.World) {
 	}
 }
 
-// pings has a client that replaces its connection when a response takes longer than timeout.
-func pings(timeout time.Duration) func(*dst.World) {
-	return func(w *dst.World) {
-		w.Host("server", func() error { return http.ListenAndServe(":80", http.NotFoundHandler()) }).WaitTCP(80)
-		var responses atomic.Int64
-		w.Host("client", func() error {
-			client := http.Client{Timeout: timeout}
-			for range time.Tick(time.Second) {
-				if resp, err := client.Head("http://server/"); err == nil {
-					_ = resp.Body.Close()
-					responses.Add(1)
-				}
-			}
-			return nil
-		})
-		w.Chaos(dst.Chaos{Kinds: dst.BlackHoles, Until: 4 * time.Minute}).Wait()
-		responses.Store(0)
-		w.Eventually("the client recovers", time.Hour, func() error {
-			if responses.Load() == 0 {
-				return errors.New("no response")
-			}
-			return nil
-		})
-	}
-}
-
-// Each bug passes with a notice, and its twin without one.
-var doubts = map[string]struct {
-	bug, twin func(*dst.World)
-	notice    string
-}{
-	"more conflicts":    {conflicts(20, 3), conflicts(3, 3), "over twice as frequent"},
-	"shutdown gives up": {drains(time.Hour), drains(3 * time.Second), "may have given up"},
-	"peers' streams":    {streams(map[string][]string{"a": {"b:80"}, "b": {"a:80"}, "app": {"b:82"}}), streams(nil), "only on connections of its peers"},
-	"log segments":      {segments{replays: true, kept: unbounded}.test, segments{replays: true, kept: 3}.test, "opens them again"},
-	"leak on full disk": {fullDisk(false), fullDisk(true), "NoLeaks could not repeat"},
-	"waits for TCP":     {pings(time.Hour), pings(time.Second), "after a black hole"},
-	"leak by the body":  {byBody(false), byBody(true), "NoLeaks could not repeat"},
+// NoLeaks cannot repeat the cause of each of these leaks, and says so. Their twins get no notice.
+var doubts = map[string]struct{ bug, twin func(*dst.World) }{
+	"leak on full disk": {fullDisk(false), fullDisk(true)},
+	"leak by the body":  {byBody(false), byBody(true)},
 }
 
 func init() {
@@ -166,12 +130,22 @@ func init() {
 }
 
 func TestDoubtsGetNotices(t *testing.T) {
-	for name, c := range doubts {
+	for name := range doubts {
 		t.Run(name, func(t *testing.T) {
-			child.Run(t, name, "-test.v").Passes(t).Says(t, c.notice, "(-dst.seed=1)")
+			child.Run(t, name, "-test.v").Passes(t).Says(t, "[leak-not-repeated]", "(-dst.seed=1)")
 			child.Run(t, "twin of "+name, "-test.v").Passes(t).HasNot(t, "in 1 seed,")
 		})
 	}
+}
+
+func TestUsualErrorMustNotSurge(t *testing.T) {
+	dst.Run(t, conflicts(3, 3), dst.Seeds(1))
+	dst.Run(t, conflicts(20, 3), dst.Seeds(1), dst.ExpectFailure("still fails .*: conflict"))
+}
+
+func TestStopMustNotAbandonWorkers(t *testing.T) {
+	dst.Run(t, drains(3*time.Second), dst.Seeds(1))
+	dst.Run(t, drains(time.Hour), dst.Seeds(1), dst.ExpectFailure("host app did not stop cleanly .* WaitGroup"))
 }
 
 func TestStockThatRunsOut(t *testing.T) {

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -117,7 +116,6 @@ func TestOperationsNeedOneAnother(t *testing.T) {
 	if testing.Short() {
 		t.Skip("makes long experiments")
 	}
-	testbin.ExpectNotice(t, `"add" cannot be checked`)
 	for name, setup := range map[string]func() []dst.Op{
 		"after a fault": func() []dst.Op {
 			var l link
@@ -166,7 +164,6 @@ func TestOperationsNeedOneAnother(t *testing.T) {
 }
 
 func TestCountsOnEachOperation(t *testing.T) {
-	testbin.ExpectNotice(t, "cannot be checked")
 	dst.Run(t, func(w *dst.World) {
 		nothing := func() error { return nil }
 		clients := w.Host("app").Clients(dst.Workload{Checks: dst.AllChecks}, op("a", nothing), op("b", nothing))

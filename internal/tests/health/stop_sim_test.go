@@ -3,20 +3,21 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log"
 	"net"
 	"net/http"
+	"os/signal"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 func TestStops(t *testing.T) {
-	testbin.ExpectNotice(t, "stops well if it is stopped first")
 	slow := func() error { time.Sleep(20 * time.Second); return nil }
 	for _, c := range []struct {
 		name    string
@@ -96,8 +97,9 @@ func streams(follows map[string][]string) func(*dst.World) {
 	})
 }
 
-// Only streams between peers may be cut. The doubt "peers' streams" is the correct twin.
+// Only streams between peers may be cut.
 func TestShutdownGivesUpOnAClient(t *testing.T) {
+	dst.Run(t, streams(map[string][]string{"a": {"b:80"}, "b": {"a:80"}, "app": {"b:82"}}), dst.Seeds(1))
 	for name, follows := range map[string]map[string][]string{
 		"beside a peer":        {"a": {"b:80"}, "b": {"a:80"}, "app": {"b:80"}},
 		"on another port":      {"a": {"b:80"}, "b": {"a:80"}, "app": {"b:81"}},
@@ -112,7 +114,6 @@ func TestShutdownGivesUpOnAClient(t *testing.T) {
 
 // Shutdown polls at about 0.5 s and 1 s, so it times out although the stream has ended in between.
 func TestShutdownMissesTheEndOfAPeersStream(t *testing.T) {
-	testbin.ExpectNotice(t, "only on connections of its peers")
 	dst.Run(t, alone(func(w *dst.World) func(int) error {
 		for _, names := range [][2]string{{"a", "b"}, {"b", "a"}} {
 			open := func() (func(), error) {
@@ -138,4 +139,87 @@ func TestShutdownMissesTheEndOfAPeersStream(t *testing.T) {
 		}
 		return func(int) error { return nil }
 	}), dst.Seeds(1))
+}
+
+// slowServer takes 800 ms for a request, and gives its shutdown the grace.
+func slowServer(grace time.Duration) func() error {
+	return func() error {
+		term, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+		defer cancel()
+		slow := func(http.ResponseWriter, *http.Request) { time.Sleep(800 * time.Millisecond) }
+		server := &http.Server{Handler: http.HandlerFunc(slow), ReadHeaderTimeout: time.Minute}
+		go func() { _ = server.ListenAndServe() }()
+		<-term.Done()
+		ctx, cancel := context.WithTimeout(context.Background(), grace)
+		defer cancel()
+		return server.Shutdown(ctx)
+	}
+}
+
+func TestStopUnderLoad(t *testing.T) {
+	byTest := func(stop func(*dst.Host)) func(*dst.World) {
+		return func(w *dst.World) {
+			time.Sleep(time.Second)
+			stop(w.Host("gateway"))
+			time.Sleep(5 * time.Second)
+			w.Host("gateway").Restart()
+		}
+	}
+	for name, stop := range map[string]func(*dst.World){
+		"Chaos":  func(w *dst.World) { w.Chaos(dst.Chaos{Kinds: dst.Restarts | dst.Stalls | dst.Partitions}) },
+		"Stop":   byTest((*dst.Host).Stop),
+		"Signal": byTest(func(h *dst.Host) { h.Signal(syscall.SIGTERM) }),
+	} {
+		test := func(grace time.Duration, checks dst.Checks) func(*dst.World) {
+			return func(w *dst.World) {
+				w.Host("gateway", slowServer(grace)).WaitTCP(80)
+				clients := w.Host("client").Clients(dst.Workload{Checks: checks, Until: 10 * time.Second}, dst.Op{Name: "get", Do: bug("").get})
+				stop(w)
+				clients.Wait()
+			}
+		}
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, test(2*time.Second, dst.Stops), dst.Seeds(20))
+			dst.Run(t, test(time.Millisecond, dst.Stops), dst.Seeds(20), dst.ExpectFailure("gateway did not stop cleanly .* gave up on a request"))
+			if name != "Signal" { // after which a returned error fails the seed in any case
+				dst.Run(t, test(time.Millisecond, dst.Returns))
+			}
+		})
+	}
+}
+
+func TestStopIsExcusedByADependency(t *testing.T) {
+	test := func(fault func(backend *dst.Host)) func(*dst.World) {
+		return func(w *dst.World) {
+			store := w.Host("backend", backend).WaitTCP(7)
+			flushes := 0
+			dst.Embed(w.Host("app"), func() (int, error) { return 0, pingOnce() }, func(int) error {
+				if flushes++; flushes > 1 {
+					return nil
+				}
+				return cmp.Or(pingOnce(), errors.New("the flush has failed"))
+			})
+			clients := w.Host("client").Clients(dst.Workload{Checks: dst.Stops}, op("nothing", func() error { return nil }))
+			fault(store)
+			w.Host("app").Stop()
+			store.Restart()
+			store.WaitTCP(7)
+			w.HealAll()
+			clients.Wait()
+		}
+	}
+	dst.Run(t, test((*dst.Host).Crash), dst.Seeds(1))
+	dst.Run(t, test(func(*dst.Host) {}), dst.Seeds(1), dst.ExpectFailure("app did not stop cleanly .* the flush has failed"))
+}
+
+// Shutdown waits five seconds for a connection that has sent nothing, as a spare one of an HTTP client.
+func TestShutdownMayTimeOutOnAnUnusedConnection(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		gateway := w.Host("gateway", slowServer(time.Second)).WaitTCP(80)
+		clients := w.Host("client").Clients(dst.Workload{Checks: dst.Stops}, op("nothing", func() error { return nil }))
+		w.Host("client").Do(func() { _, _ = net.Dial("tcp", "gateway:80") }) //nolint:noctx // a simulated host
+		time.Sleep(time.Second)
+		gateway.Stop()
+		clients.Wait()
+	}, dst.Seeds(1))
 }

@@ -5,12 +5,17 @@ package supervision
 import (
 	"context"
 	"log"
+	"net"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
+
+func reaches(host string) bool {
+	c, err := net.DialTimeout("tcp", host+":5432", time.Second) //nolint:noctx // a simulated host
+	return err == nil && c.Close() == nil
+}
 
 func TestFaultExcusesOnlyWhatItCauses(t *testing.T) {
 	for name, inject := range map[string]func(*dst.World){
@@ -20,15 +25,15 @@ func TestFaultExcusesOnlyWhatItCauses(t *testing.T) {
 			w.HealAll()
 			time.Sleep(25 * time.Second)
 		},
-		"chaos": func(w *dst.World) { w.Chaos(dst.Chaos{Kinds: dst.Partitions | dst.Stalls}).Wait() },
+		"chaos": func(w *dst.World) { w.Chaos(dst.Chaos{Kinds: dst.Partitions | dst.Stalls, Until: time.Minute}).Wait() },
 	} {
-		run := func(exits func(w *dst.World, tick int) bool) func(*dst.World) {
+		run := func(exits func(tick int, reached bool) bool) func(*dst.World) {
 			return func(w *dst.World) {
-				w.Chaos(dst.Chaos{Hosts: []string{w.Host("b", database(time.Hour)).Name()}, Until: time.Nanosecond}).Wait()
+				w.Chaos(dst.Chaos{Hosts: []string{w.Host("b", database(0)).Name()}, Until: time.Nanosecond}).Wait()
 				w.Host("a", func() error {
 					for tick := 0; ; tick++ {
 						time.Sleep(time.Second)
-						if exits(w, tick) {
+						if exits(tick, reaches("b")) {
 							log.Fatalf("giving up at tick %d", tick)
 						}
 					}
@@ -37,12 +42,11 @@ func TestFaultExcusesOnlyWhatItCauses(t *testing.T) {
 			}
 		}
 		t.Run(name+"/bug", func(t *testing.T) {
-			regularly := func(_ *dst.World, tick int) bool { return tick == 20 }
+			regularly := func(tick int, _ bool) bool { return tick == 20 }
 			dst.Run(t, run(regularly), dst.Seeds(1), dst.AllowMissed(), dst.ExpectFailure("main of host a failed.*giving up"))
 		})
 		t.Run(name+"/twin", func(t *testing.T) {
-			testbin.ExpectNotice(t, "giving up at tick ")
-			dst.Run(t, run(func(w *dst.World, _ int) bool { return !w.Net().Reaches("a", "b") }), dst.Seeds(5), dst.AllowMissed())
+			dst.Run(t, run(func(_ int, reached bool) bool { return !reached }), dst.Seeds(5), dst.AllowMissed())
 		})
 	}
 }
@@ -57,8 +61,7 @@ func TestSurroundingsExcuseNoRegularExit(t *testing.T) {
 		})
 		client := w.Host("client")
 		time.Sleep(time.Second)
-		w.Net().Partition([]string{"a"})
-		w.HealAll()
+		w.Host("a").Clock().Step(time.Second)
 		clients := client.Clients(dst.Workload{}, dst.Op{Name: "nothing", Do: func(context.Context, dst.Call) error { return nil }})
 		w.Chaos(dst.Chaos{Kinds: dst.Partitions})
 		clients.Wait()

@@ -3,18 +3,17 @@
 package supervision
 
 import (
+	"errors"
 	"io"
 	"log"
 	"net"
 	"net/http"
 	"os"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
@@ -26,12 +25,11 @@ type scene struct {
 }
 
 // newScene starts a service that passes its connection to run, and exits when run returns. It stays
-// up after a restart. The scene has Chaos, so that the service is supervised like a program.
+// up after a restart.
 func newScene(w *dst.World, run func(net.Conn)) scene {
 	w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(time.Millisecond)})
 	db := w.Host("db", database(0)).WaitTCP(5432)
 	api := w.Host("api", func() error { select {} })
-	w.Chaos(dst.Chaos{Kinds: dst.Stalls, Until: time.Second}).Wait()
 	api.Boot(func() error {
 		if err := os.Mkdir("/started", 0o700); err != nil {
 			select {}
@@ -49,98 +47,8 @@ func newScene(w *dst.World, run func(net.Conn)) scene {
 	return scene{w, db, api}
 }
 
-// Each of these faults lasts for about the given time.
-var outages = map[string]func(scene, time.Duration){
-	"partition": func(s scene, d time.Duration) {
-		s.Net().Partition([]string{"api"}, []string{"db"})
-		time.Sleep(d)
-		s.Net().Heal()
-	},
-	"crash": func(s scene, d time.Duration) {
-		s.db.Crash()
-		time.Sleep(d)
-		s.db.Restart()
-	},
-	"pause": func(s scene, d time.Duration) {
-		s.db.Pause()
-		time.Sleep(d)
-		s.db.Resume()
-	},
-	"disk": func(s scene, d time.Duration) {
-		s.db.Disk().SetFaults(simfs.Faults{NoSpace: 1})
-		time.Sleep(d)
-		s.db.Disk().Heal()
-	},
-}
-
-// hasOutage reports whether one of the outages is in effect.
-func hasOutage(w *dst.World) bool {
-	db := w.Host("db")
-	if !db.Running() || db.Paused() || !w.Net().Reaches("api", "db") {
-		return true
-	}
-	var err error
-	db.Do(func() { err = os.WriteFile("/probe", []byte("data"), 0o600) })
-	return err != nil
-}
-
-func TestExcusesExpire(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
-	const exitAt = 5 * time.Hour
-	test := func(fault func(scene)) func(*dst.World) {
-		return func(w *dst.World) {
-			fault(newScene(w, func(c net.Conn) {
-				_ = c.Close()
-				time.Sleep(exitAt)
-			}))
-			time.Sleep(exitAt)
-		}
-	}
-	one, fails := dst.Seeds(1), dst.ExpectFailure("giving up")
-	for name, outage := range outages {
-		t.Run(name, func(t *testing.T) {
-			lasting := func(d time.Duration) func(*dst.World) {
-				return func(w *dst.World) {
-					outage(newScene(w, func(c net.Conn) {
-						_ = c.Close()
-						due := time.After(exitAt)
-						time.Sleep(2 * time.Minute)
-						for !hasOutage(w) { // an exit without a fault would fail in any case
-							time.Sleep(exitAt)
-						}
-						<-due
-					}), d)
-					time.Sleep(exitAt)
-				}
-			}
-			dst.Run(t, lasting(exitAt-time.Hour), one, fails)
-			dst.Run(t, lasting(exitAt-20*time.Minute), one)
-			dst.Run(t, lasting(exitAt+time.Hour), one)
-		})
-	}
-	t.Run("chaos", func(t *testing.T) {
-		chaos := func(s scene) { s.Chaos(dst.Chaos{Kinds: dst.Partitions | dst.Stalls}).Wait() }
-		dst.Run(t, test(chaos), one, fails)
-	})
-	t.Run("settings", func(t *testing.T) {
-		change := func(s scene) {
-			s.api.Clock().Step(time.Second)
-			s.api.Disk().SetSize(1<<30, 0)
-		}
-		dst.Run(t, test(change), one, fails)
-	})
-	t.Run("lost packet", func(t *testing.T) {
-		lose := func(s scene) {
-			s.Net().SetDefault(simnet.Link{Loss: 1})
-			s.Host("client").Do(func() { _, _ = net.DialTimeout("tcp", "db:5432", time.Second) })
-		}
-		dst.Run(t, test(lose), one, fails)
-	})
-}
-
 // A process may learn of a fault only hours later, from a connection that the fault has broken.
 func TestDeadConnectionExcusesALateExit(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	for name, fault := range map[string]func(scene){
 		"reset":      func(s scene) { s.Net().Connections("api", "db")[0].Reset() },
 		"black hole": func(s scene) { s.Net().Connections("api", "db")[0].BlackHole() },
@@ -184,7 +92,6 @@ func ignoreErrors(c net.Conn) {
 
 // A black hole lasts for as long as the process waits on its connection.
 func TestLongTimeoutInABlackHole(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		w.Host("web", func() error {
 			return http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(time.Hour) }))
@@ -202,59 +109,161 @@ func TestLongTimeoutInABlackHole(t *testing.T) {
 	}, dst.Seeds(1))
 }
 
-// A connection that the fault never touched excuses nothing when its peer closes it.
-func TestLaterConnectionsExcuseNothing(t *testing.T) {
-	dst.Run(t, func(w *dst.World) {
-		w.Host("web", func() error { return http.ListenAndServe(":80", http.NotFoundHandler()) })
-		s := newScene(w, func(c net.Conn) {
-			_ = c.Close()
-			time.Sleep(90 * time.Second)
-			if _, err := net.DialTimeout("tcp", "db:5432", time.Second); err == nil {
-				select {} // without the fault, it never exits
+// pinger answers on port 80, and returns an error when a line of a client or of its database is overdue.
+func pinger(database string) func() error {
+	return func() error {
+		l, err := net.Listen("tcp", ":80") //nolint:noctx,gosec // a simulated host
+		if err != nil {
+			return err
+		}
+		failed := make(chan error)
+		go func() {
+			for reaches(database) {
+				time.Sleep(time.Second)
 			}
-			for range 20 {
-				time.Sleep(10 * time.Minute)
-				if web, err := net.Dial("tcp", "web:80"); err == nil {
-					_, _ = io.WriteString(web, "GET / HTTP/1.0\r\n\r\n")
-					_, _ = io.ReadAll(web)
-					_ = web.Close()
-				}
+			failed <- errors.New("lost the database")
+		}()
+		go func() {
+			c, err := l.Accept()
+			for err == nil {
+				_ = c.SetDeadline(time.Now().Add(3 * time.Second))
+				_, err = c.Read(make([]byte, 1))
 			}
-		})
-		outages["partition"](s, time.Minute)
-		time.Sleep(4 * time.Hour)
-	}, dst.Seeds(1), dst.ExpectFailure("giving up"))
+			failed <- errors.New("lost a client")
+		}()
+		return <-failed
+	}
 }
 
-// Without Chaos, a function may exit to script its own crash, and the test then restarts it.
-func TestFunctionOutlivesAScenario(t *testing.T) {
-	testbin.ExpectNotice(t, "and stayed down")
-	test := func(delay time.Duration, then func(*dst.Host)) func(*dst.World) {
+func keepPinging() {
+	c, err := net.Dial("tcp", "api:80") //nolint:noctx // a simulated host
+	for ; err == nil; time.Sleep(time.Second) {
+		_, err = c.Write([]byte("x"))
+	}
+}
+
+// The host api has a client, and depends on db, which depends on store.
+func TestWhatExcusesAnEnding(t *testing.T) {
+	partition := func(a, b []string) func(*dst.World) { return func(w *dst.World) { w.Net().Partition(a, b) } }
+	loseClient := func(fault func(*dst.World)) func(*dst.World) {
 		return func(w *dst.World) {
-			app := w.Host("app", func() error {
-				_ = os.WriteFile("/tmp/state", []byte("x"), 0o600)
-				time.Sleep(delay)
-				log.Fatal("giving up")
-				return nil
-			})
-			w.At(app.BeforeFile(dst.FileWrite, "state")).Fail(syscall.EIO)
-			time.Sleep(delay + time.Second)
-			then(app)
-			time.Sleep(time.Second)
+			fault(w)
+			w.Host("client").PowerLoss()
 		}
 	}
-	ignore := func(*dst.Host) {}
-	dst.Run(t, test(time.Minute, ignore), dst.Seeds(1))
-	dst.Run(t, test(time.Hour, (*dst.Host).Restart), dst.Seeds(1))
-	dst.Run(t, test(time.Hour, ignore), dst.Seeds(1), dst.ExpectFailure("giving up"))
+	for name, c := range map[string]struct {
+		fault   func(*dst.World)
+		excused bool
+	}{
+		"its dependency is down":        {func(w *dst.World) { w.Host("db").Crash() }, true},
+		"its dependency is unreachable": {partition([]string{"api", "client"}, []string{"db"}), true},
+		"its interface is down":         {func(w *dst.World) { w.Net().Down("api") }, true},
+		"its dependency is paused":      {loseClient(func(w *dst.World) { w.Host("db").Pause() }), true},
+		"its dependency's disk is full": {loseClient(func(w *dst.World) { w.Host("db").Disk().SetFaults(simfs.Faults{NoSpace: 1}) }), true},
+		"its dependency has lost one":   {loseClient(func(w *dst.World) { w.Host("store").Crash() }), true},
+		"its clock is stepped":          {loseClient(func(w *dst.World) { w.Host("api").Clock().Step(time.Second) }), true},
+		"it is paused":                  {loseClient(func(w *dst.World) { w.Host("api").Pause(); time.Sleep(time.Millisecond); w.HealAll() }), true},
+
+		"its client is down":           {loseClient(func(*dst.World) {}), false},
+		"its client is unreachable":    {partition([]string{"api", "db"}, []string{"client"}), false},
+		"its client is reset":          {func(w *dst.World) { w.Net().Connections("client", "api")[0].Reset() }, false},
+		"its client's clock is wrong":  {loseClient(func(w *dst.World) { w.Host("client").Clock().Step(time.Second) }), false},
+		"an unrelated host is crashed": {loseClient(func(w *dst.World) { w.Host("other").Crash() }), false},
+	} {
+		opts := []dst.Option{dst.Seeds(2)}
+		if !c.excused {
+			opts = append(opts, dst.ExpectFailure("main of host api returned an error: lost a client"))
+		}
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				w.Host("other", database(0))
+				w.Host("store", database(0)).WaitTCP(5432)
+				w.Host("db", database(0)).WaitTCP(5432).Do(func() { reaches("store") })
+				api := w.Host("api", pinger("db")).WaitTCP(80)
+				w.Host("client").Go(keepPinging)
+				time.Sleep(1500 * time.Millisecond)
+				var ends atomic.Int64
+				api.OnDown(func() { ends.Add(1) })
+				c.fault(w)
+				time.Sleep(10 * time.Second)
+				if ends.Load() == 0 {
+					w.Failf("the service has not ended")
+				}
+				w.Host("db").Disk().Heal()
+				w.HealAll()
+			}, opts...)
+		})
+	}
 }
 
-// Under Chaos hosts start in any order, but a worker that never listens is not starting forever.
-func TestStartOrderExpires(t *testing.T) {
+// A datagram makes a dependency of the host that it goes to, unless it is a response.
+func TestDatagramsMakeDependencies(t *testing.T) {
+	exchanger := func(peer string) func() error {
+		return func() error {
+			c, err := net.ListenPacket("udp", ":7") //nolint:noctx // a simulated host
+			if err != nil {
+				return err
+			}
+			if peer != "" {
+				to, _ := net.ResolveUDPAddr("udp", peer)
+				_, _ = c.WriteTo([]byte("ping"), to)
+			}
+			for {
+				_, from, err := c.ReadFrom(make([]byte, 10))
+				if err != nil {
+					return err
+				}
+				time.Sleep(time.Second)
+				_, _ = c.WriteTo([]byte("pong"), from)
+				_ = c.SetDeadline(time.Now().Add(3 * time.Second))
+			}
+		}
+	}
+	crash := func(host string) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Host("server", exchanger("")).WaitUDP(7)
+			w.Host("client", exchanger("server:7"))
+			time.Sleep(10 * time.Second)
+			w.Host(host).Crash()
+			time.Sleep(10 * time.Second)
+		}
+	}
+	dst.Run(t, crash("server"), dst.Seeds(1))
+	dst.Run(t, crash("client"), dst.Seeds(1), dst.ExpectFailure("main of host server returned an error"))
+}
+
+// A process that boots soon after its dependency's trouble may meet the recovery.
+func TestTroubleBeforeTheBoot(t *testing.T) {
+	bootAfter := func(d time.Duration) func(*dst.World) {
+		return func(w *dst.World) {
+			db := w.Host("db", database(0)).WaitTCP(5432)
+			db.Restart()
+			time.Sleep(d)
+			w.Host("api", pinger("db")).WaitTCP(80)
+			w.Host("client").Go(keepPinging)
+			time.Sleep(2 * time.Second)
+			w.Host("client").Crash()
+			time.Sleep(time.Minute)
+		}
+	}
+	dst.Run(t, bootAfter(time.Second), dst.Seeds(1))
+	dst.Run(t, bootAfter(2*time.Minute), dst.Seeds(1), dst.ExpectFailure("lost a client"))
+}
+
+// A refusal by a host that is still booting explains no later exit.
+func TestStartOrderExcusesOnlyTheStart(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		w.Host("idle", func() error { select {} })
-		w.Host("worker", service("-startup=1h", "-needs=idle:1"))
-		w.Chaos(dst.Chaos{Kinds: dst.Stalls, Until: 90 * time.Minute})
-		time.Sleep(80 * time.Minute)
-	}, dst.Seeds(1), dst.MaxStall(0), dst.ExpectFailure("connection refused"))
+		w.Host("db", database(time.Second))
+		w.Host("worker", func() error {
+			for !reaches("db") {
+				time.Sleep(100 * time.Millisecond)
+			}
+			if err := os.Mkdir("/started", 0o700); err != nil {
+				select {}
+			}
+			time.Sleep(time.Minute)
+			return errors.New("giving up")
+		})
+		time.Sleep(2 * time.Minute)
+	}, dst.Seeds(1), dst.ExpectFailure("giving up"))
 }

@@ -6,7 +6,6 @@ import (
 	"log"
 	"net"
 	"os"
-	"regexp"
 	"testing"
 	"time"
 
@@ -65,15 +64,14 @@ func relay(peer string) func() error {
 var crashLoops = map[string]struct {
 	startup time.Duration
 	others  func(start func(name string, main func() error))
-	exits   string // a host whose exit follows from the loop
 }{
-	"direct": {exits: "api", others: func(start func(string, func() error)) { start("api", dependent("db")) }},
-	"slow":   {exits: "api", startup: 40 * time.Second, others: func(start func(string, func() error)) { start("api", dependent("db")) }},
-	"chain": {exits: "web", others: func(start func(string, func() error)) {
+	"direct": {others: func(start func(string, func() error)) { start("api", dependent("db")) }},
+	"slow":   {startup: 40 * time.Second, others: func(start func(string, func() error)) { start("api", dependent("db")) }},
+	"chain": {others: func(start func(string, func() error)) {
 		start("api", dependent("db"))
 		start("web", dependent("api"))
 	}},
-	"through a running host": {exits: "web", others: func(start func(string, func() error)) {
+	"through a running host": {others: func(start func(string, func() error)) {
 		start("proxy", relay("db"))
 		start("web", dependent("proxy"))
 	}},
@@ -90,50 +88,62 @@ func init() {
 				start("db", lockingDatabase(c.startup))
 				c.others(start)
 				w.Host("db").Crash()
-				time.Sleep(time.Duration(w.Seed()) * 1300 * time.Millisecond) // decides whose excuse ends first
+				time.Sleep(time.Duration(w.Seed()) * 1300 * time.Millisecond)
 				w.Host("db").Restart()
 				time.Sleep(5 * time.Minute)
 			}, dst.Seeds(6), dst.AllowMissed())
 		}
 	}
-	child.Tests["loop of an unrelated host"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			db := w.Host("db", lockingDatabase(0)).RestartPolicy(dst.RestartAlways).WaitTCP(5432)
-			w.Host("api", func() error {
-				time.Sleep(time.Minute)
-				log.Fatal("giving up")
-				return nil
-			}).RestartPolicy(dst.RestartNever)
-			w.Net().Down(w.Host("idle").Name()) // excuses the loop
-			db.Crash()
-			time.Sleep(90 * time.Second)
-		}, dst.Seeds(1))
-	}
 }
 
 func TestCrashLoopIsBlamedOnItsHost(t *testing.T) {
-	for name, c := range crashLoops {
+	for name := range crashLoops {
 		t.Run(name, func(t *testing.T) {
 			child.Run(t, "loop "+name).
-				Has(t, "6 of 6 seeds failed", "of virtual time: main of host db failed", "host "+c.exits+" exited while host db was in a crash loop").
-				HasNot(t, "of virtual time: main of host api", "of virtual time: main of host web", "no other host", "host db exited while")
+				Has(t, "6 of 6 seeds failed", "of virtual time: main of host db failed").
+				HasNot(t, "main of host api failed", "main of host web failed")
 		})
 	}
 }
 
-func TestUnrelatedCrashLoopIsNotBlamed(t *testing.T) {
-	child.Run(t, "loop of an unrelated host").Has(t, "of virtual time: main of host api failed").HasNot(t, "exited while", "host db failed")
+// Peers excuse each other's exits, so only the duty to come back shows their loop.
+func TestPeersMustComeBack(t *testing.T) {
+	peers := func(keepsLock bool) func(*dst.World) {
+		peer := func(other string) func() error {
+			return func() error {
+				go func() { _ = database(0)() }()
+				time.Sleep(time.Second)
+				reaches(other)
+				if err := os.Mkdir("/lock", 0o777); err != nil && keepsLock {
+					log.Fatal("stale lock")
+				}
+				select {}
+			}
+		}
+		return func(w *dst.World) {
+			a, b := w.Host("a", peer("b")), w.Host("b", peer("a"))
+			time.Sleep(2 * time.Second)
+			a.Restart()
+			b.Restart()
+			time.Sleep(2 * time.Second)
+		}
+	}
+	dst.Run(t, peers(false), dst.Seeds(1))
+	dst.Run(t, peers(true), dst.Seeds(1), dst.ExpectFailure("main of host a failed.*stale lock"))
 }
 
-// The dependents' messages differ in a host's name, so they share a line of the table.
-func TestAdvisedPatternCoversAllExitsOfAChain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs many seeds")
+func TestServerMustListenAgain(t *testing.T) {
+	restartsIn := func(startup string, wait func(*dst.Faults)) func(*dst.World) {
+		return func(w *dst.World) {
+			h := w.Host("api", service()).WaitTCP(80)
+			faults := w.Chaos(dst.Chaos{Kinds: dst.Stalls, Until: time.Second})
+			wait(faults)
+			h.Args("service", "-startup="+startup).Restart()
+			faults.Wait()
+		}
 	}
-	out := child.RunIn(t, t.TempDir(), "loop chain", nil, "-dst.seeds=2", "-dst.shrink=5m").Out
-	flag := regexp.MustCompile(`'(-dst.known=[^']+)'`).FindStringSubmatch(out)
-	if flag == nil {
-		t.Fatalf("no pattern is advised:\n%s", out)
+	for _, wait := range []func(*dst.Faults){(*dst.Faults).Wait, func(*dst.Faults) {}} {
+		dst.Run(t, restartsIn("4m", wait), dst.Seeds(1))
+		dst.Run(t, restartsIn("1h", wait), dst.Seeds(1), dst.ExpectFailure("host api has restarted, and never listens again"))
 	}
-	child.Run(t, "loop chain", flag[1]).Passes(t)
 }

@@ -1,49 +1,56 @@
-//go:build dst
+//go:build dstsim
 
 package supervision
 
 import (
 	"net"
-	"os"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/tests/child"
 )
 
-func init() {
-	child.Tests["asserts"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			w.Host("db", func() error { select {} }).Crash()
-			w.Host("api", func() error { panic("the index is out of order") }).RestartPolicy(dst.RestartAlways)
-			time.Sleep(time.Second)
-		}, dst.Seeds(1))
+// Only a server that cannot start without its database may use panic as its way to exit.
+func TestPanicForLackOfADependency(t *testing.T) {
+	mustDial := func() {
+		c, err := net.Dial("tcp", "db:5432") //nolint:noctx // a simulated host
+		if err != nil {
+			panic(err)
+		}
+		_ = c.Close()
 	}
-	child.Tests["panics"] = func(t *testing.T) {
-		healthy, unchecked := os.Getenv("HEALTHY") != "", os.Getenv("UNCHECKED") != ""
-		dst.Run(t, func(w *dst.World) {
-			db := w.Host("db", func() error { select {} })
-			if !healthy {
+	watch := func() error {
+		for ; ; time.Sleep(time.Second) {
+			mustDial()
+		}
+	}
+	for name, c := range map[string]struct {
+		main func() error
+		want string
+	}{
+		"a server that is starting": {func() error { mustDial(); return database(0)() }, ""},
+		"a server that has listened": {func() error {
+			go func() { _ = database(0)() }()
+			time.Sleep(time.Millisecond)
+			return watch()
+		}, "host api panicked: dial tcp"},
+		"a worker":                   {watch, "host api panicked: dial tcp"},
+		"a runtime error":            {func() error { reaches("db"); dereference(); return nil }, "nil pointer"},
+		"a server that never starts": {func() error { reaches("db"); panic("bad index") }, "bad index"},
+		"no dependency":              {func() error { panic("bad index") }, "bad index"},
+	} {
+		opts := []dst.Option{dst.Seeds(1)}
+		if c.want != "" {
+			opts = append(opts, dst.ExpectFailure(c.want))
+		}
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				db := w.Host("db", database(0)).WaitTCP(5432)
 				db.Crash()
-			}
-			w.Host("api", func() error {
-				c, err := net.Dial("tcp", "db:5432")
-				if !unchecked {
-					panic(err)
-				}
-				return c.Close()
-			}).RestartPolicy(dst.RestartAlways)
-			time.Sleep(time.Second)
-		}, dst.Seeds(1))
+				w.Host("api", c.main)
+				time.Sleep(5 * time.Second)
+				db.Restart()
+			}, opts...)
+		})
 	}
-}
-
-// Only a deliberate panic for lack of a server, during a fault, may be a program's way to exit.
-func TestPanicDuringFaultSuggestsAllowPanics(t *testing.T) {
-	const hint = "dst.AllowPanics()"
-	child.Run(t, "panics").Has(t, "host api panicked: dial tcp", hint).Reports(t, hint)
-	child.RunEnv(t, "panics", []string{"HEALTHY=1"}).Has(t, "host api panicked: dial tcp").HasNot(t, hint)
-	child.RunEnv(t, "panics", []string{"UNCHECKED=1"}).Has(t, "nil pointer").HasNot(t, hint)
-	child.Run(t, "asserts").Has(t, "out of order").HasNot(t, hint)
 }

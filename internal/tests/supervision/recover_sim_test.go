@@ -4,9 +4,14 @@ package supervision
 
 import (
 	"encoding/binary"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"log"
 	"log/slog"
+	"math"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -91,6 +96,27 @@ func descend(depth int) {
 	descend(depth + 1)
 }
 
+func assert() { panic("bad state") }
+
+func mustOpen() {
+	if _, err := os.Stat("/missing"); err != nil {
+		panic(fmt.Errorf("open /missing: %w", errors.Unwrap(err)))
+	}
+}
+
+func logged() {
+	defer func() { log.Print("the job has panicked: ", recover()) }()
+	assert()
+}
+
+func silent() {
+	defer swallow()
+	assert()
+}
+
+// A status is a value with which a handler tells its middleware to respond.
+type status int
+
 func onHost(f func()) func(*dst.World) {
 	return func(w *dst.World) {
 		w.Host("app", func() error { f(); select {} })
@@ -98,7 +124,7 @@ func onHost(f func()) func(*dst.World) {
 	}
 }
 
-func TestCatchAllsHideNoRuntimeError(t *testing.T) {
+func TestCatchAllsHideNoPanic(t *testing.T) {
 	testbin.ExpectNotice(t, "followed the expected one: host app panicked")
 	abort := func() { _ = recover(); panic(http.ErrAbortHandler) }
 	for _, c := range []struct {
@@ -115,6 +141,13 @@ func TestCatchAllsHideNoRuntimeError(t *testing.T) {
 		{"worker", "recovered by supervision.runJob", func() { runJob() }},
 		{"recursion", "recovered by supervision.descend", func() { descend(0) }},
 		{"goroutine", "index out of range", func() { go func() { defer swallow(); overrun() }() }},
+		{"a library's panic", "invalid argument to IntN", func() { request(handler(func() { rand.IntN(0) })) }},
+		{"an assertion", "bad state .recovered by .*middleware", func() { request(middleware(handler(assert), swallow)) }},
+		{"an error", "open /missing: no such file", func() { request(middleware(handler(mustOpen), swallow)) }},
+		{"the server's own assertion", "invalid WriteHeader code", func() {
+			request(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(0) }))
+		}},
+		{"a worker that logs", "bad state .recovered by supervision.logged", func() { logged() }},
 		{"exit", "a deferred function then exited", func() { defer os.Exit(0); overrun() }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -133,7 +166,9 @@ func TestRecoveryByDesignPasses(t *testing.T) {
 		"channel":  func() { closeTwice(); go closeTwice() },
 		"hashable": func() { hashable([]int{}) },
 		"probe":    func() { try(func() { fmt.Println(new(item).names[0]) }) },
-		"nil":      func() { panic(nil) }, //nolint:govet // the runtime turns it into one of its errors
+		"json":     func() { _, _ = json.Marshal(math.NaN()) },
+		"syntax":   func() { silent() },
+		"status":   func() { panic(status(http.StatusNotFound)) },
 		"abort":    func() { panic(http.ErrAbortHandler) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -9,14 +9,12 @@ import (
 	"log"
 	"net"
 	"os"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -68,7 +66,6 @@ func wantListening(w *dst.World, hosts ...*dst.Host) {
 }
 
 func TestCrashOnlyServicesSurviveChaos(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	for _, recovery := range []time.Duration{50 * time.Millisecond, 40 * time.Second} {
 		t.Run(recovery.String(), func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {
@@ -84,7 +81,6 @@ func TestCrashOnlyServicesSurviveChaos(t *testing.T) {
 }
 
 func TestWaitReturnsOnceHostsAreBack(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		db, api := deploy(w, 20*time.Second, "-startup=15s")
 		w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
@@ -93,7 +89,6 @@ func TestWaitReturnsOnceHostsAreBack(t *testing.T) {
 }
 
 func TestScriptedFaultsExcuseExits(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	for name, fault := range map[string]func(w *dst.World, db, api *dst.Host){
 		"crash":  func(_ *dst.World, db, _ *dst.Host) { db.Crash() },
 		"stop":   func(_ *dst.World, db, _ *dst.Host) { db.Stop() },
@@ -131,7 +126,6 @@ func TestScriptedFaultsExcuseExits(t *testing.T) {
 
 // A server can be recovering without a restart, as during an election or PostgreSQL's crash recovery.
 func TestRecoveryWithinAProcess(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	// The database closes its port for 20 seconds after each client that it has lost.
 	touchy := func() error {
 		for ; ; time.Sleep(20 * time.Second) {
@@ -163,7 +157,6 @@ func TestRecoveryWithinAProcess(t *testing.T) {
 }
 
 func TestRestartsBackOff(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		db, api := deploy(w, 0)
 		db.Crash()
@@ -185,19 +178,15 @@ func TestRestartsBackOff(t *testing.T) {
 	})
 }
 
-func TestStartOrderUnderChaos(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
+func TestHostsStartInAnyOrder(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		w.Host("db", database(3*time.Second))
-		api := w.Host("api", service("-needs=db:5432"))
-		w.Chaos(dst.Chaos{Kinds: dst.Stalls}).Wait()
-		wantListening(w, api)
+		w.Host("api", service("-needs=db:5432")).WaitTCP(80)
 	})
 }
 
 // Under Chaos, goroutines stall and links lose packets even while no fault is in effect.
-func TestStallsAndLostPacketsExcuseExits(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
+func TestLostPacketsExcuseExitsAndStallsDoNot(t *testing.T) {
 	watchdog := func() error {
 		for {
 			begin := time.Now()
@@ -215,20 +204,20 @@ func TestStallsAndLostPacketsExcuseExits(t *testing.T) {
 			_ = c.Close()
 		}
 	}
-	for name, main := range map[string]func() error{"stall": watchdog, "loss": impatient} {
-		t.Run(name, func(t *testing.T) {
-			var exits atomic.Int64
-			dst.Run(t, func(w *dst.World) {
-				w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(time.Millisecond), Loss: 0.002})
-				w.Host("db", database(0)).WaitTCP(5432)
-				w.Host("api", main).OnDown(func() { exits.Add(1) })
-				w.Chaos(dst.Chaos{Kinds: dst.Stalls, Until: 10 * time.Second}).Wait()
-			}, dst.Seeds(15))
-			if exits.Load() == 0 {
-				t.Error("no seed made the function exit")
-			}
-		})
+	var exits atomic.Int64
+	test := func(main func() error) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(time.Millisecond), Loss: 0.002})
+			w.Host("db", database(0)).WaitTCP(5432)
+			w.Host("api", main).OnDown(func() { exits.Add(1) })
+			w.Chaos(dst.Chaos{Kinds: dst.Stalls, Until: 10 * time.Second}).Wait()
+		}
 	}
+	dst.Run(t, test(impatient), dst.Seeds(15))
+	if exits.Load() == 0 {
+		t.Error("no seed made the function exit")
+	}
+	dst.Run(t, test(watchdog), dst.Seeds(15), dst.ExpectFailure("missed a heartbeat"))
 }
 
 func TestExitsThatFail(t *testing.T) {
@@ -300,6 +289,28 @@ func TestExitsThatFail(t *testing.T) {
 			w.Net().Down("api")
 			time.Sleep(time.Minute)
 		}},
+		"function that exits": {`main of host api failed \(exit status 3\)`, func(w *dst.World) {
+			w.Host("api", func() error { os.Exit(3); return nil })
+			time.Sleep(time.Second)
+		}},
+		"after the body has returned": {`main of host api failed \(exit status 3\)`, func(w *dst.World) {
+			w.Host("api", func() error { os.Exit(3); return nil })
+		}},
+		"server that returns under load": {"host api stopped serving", func(w *dst.World) {
+			w.Host("api", service("-life=2s", "-status=0")).WaitTCP(80)
+			work(w)
+		}},
+		"returns instead of starting again": {"host api stopped serving", func(w *dst.World) {
+			h := w.Host("api", service()).WaitTCP(80)
+			faults := w.Chaos(dst.Chaos{Kinds: dst.Stalls})
+			h.Args("service", "-h").Crash() // -h exits with status 0
+			faults.Wait()
+		}},
+		"dependency that never listens": {"on host api failed .*connection refused", func(w *dst.World) {
+			w.Host("db")
+			w.Host("api", service("-needs=db:5432"))
+			time.Sleep(time.Second)
+		}},
 		"Running does not excuse Go": {"Host.Go never ran", func(w *dst.World) {
 			h := w.Host("api", func() error {
 				w.Host("api").Go(func() {})
@@ -332,7 +343,6 @@ func TestSignalExcusesItsExit(t *testing.T) {
 }
 
 func TestRestartAlways(t *testing.T) {
-	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		job := w.Host("job", service("-life=1s", "-status=0")).RestartPolicy(dst.RestartAlways)
 		flaky := w.Host("flaky", service("-life=15s")).RestartPolicy(dst.RestartAlways)
@@ -406,125 +416,62 @@ func work(w *dst.World) {
 	w.Host("client").Clients(dst.Workload{}, dst.Op{Name: "dial", Do: dial}).Wait()
 }
 
-// Each of these tests passes, with the notices in want and no others.
-var notices = map[string]struct {
-	body func(*dst.World)
-	want []string
-}{
-	"healthy": {func(w *dst.World) { w.Host("api", service()).WaitTCP(80); work(w) }, nil},
-	"job after the workload": {func(w *dst.World) {
-		w.Host("api", service("-life=1m", "-status=0")).WaitTCP(80)
-		work(w)
-		time.Sleep(time.Minute)
-	}, nil},
-	"server returns": {func(w *dst.World) {
-		w.Host("api", func() error {
-			l, err := net.Listen("tcp", ":80")
-			if err != nil {
-				return err
+func TestEndingsThatPass(t *testing.T) {
+	for name, body := range map[string]func(*dst.World){
+		"job after the workload": func(w *dst.World) {
+			w.Host("api", service("-life=1m", "-status=0")).WaitTCP(80)
+			work(w)
+			time.Sleep(time.Minute)
+		},
+		"restarted": func(w *dst.World) {
+			db, api := deploy(w, 0)
+			db.Restart()
+			time.Sleep(time.Second)
+			api.WaitTCP(80)
+		},
+		"the test keeps its dependency down": func(w *dst.World) {
+			db, _ := deploy(w, 0)
+			db.Crash()
+			time.Sleep(time.Minute)
+		},
+		"replaced after a crash loop": func(w *dst.World) {
+			db, api := deploy(w, 0)
+			db.Crash()
+			time.Sleep(time.Minute)
+			api.Boot(func() error { select {} })
+			db.Restart()
+		},
+		"the body returns during Chaos": func(w *dst.World) {
+			deploy(w, time.Second)
+			w.Chaos(dst.Chaos{Kinds: dst.Crashes})
+			time.Sleep(10 * time.Second)
+		},
+		"expected exit": func(w *dst.World) {
+			h := w.Host("api", func() error { os.Exit(3); return nil })
+			time.Sleep(time.Second)
+			w.Logf("it ended with %v", h.Err())
+		},
+		"canceled by the body's cleanup": func(w *dst.World) {
+			ctx, cancel := context.WithCancel(context.Background())
+			defer cancel()
+			w.Host("api", func() error { <-ctx.Done(); return ctx.Err() })
+			time.Sleep(time.Second)
+		},
+		"stops long after rot": func(w *dst.World) {
+			h := w.Host("api", func() error { select {} })
+			for !w.Chaos(dst.Chaos{Kinds: dst.RottingDisks, Until: time.Minute}).Excuses(h) {
+				time.Sleep(2 * time.Minute)
 			}
-			time.Sleep(2 * time.Second)
-			return l.Close()
-		}).WaitTCP(80)
-		work(w)
-	}, []string{"host api stopped serving", "of the operations of Host.Clients on host client failed"}},
-	"restarted": {func(w *dst.World) {
-		db, api := deploy(w, 0)
-		db.Restart()
-		time.Sleep(time.Second)
-		api.WaitTCP(80)
-	}, []string{"on host api failed (exit status 1) and was restarted"}},
-	"still restarting": {func(w *dst.World) {
-		db, _ := deploy(w, 0)
-		db.Crash()
-		time.Sleep(time.Minute)
-	}, []string{"and was restarted", "host api was in a crash loop when the body returned"}},
-	"shut down after a crash loop": {func(w *dst.World) {
-		db, api := deploy(w, 0)
-		db.Crash()
-		time.Sleep(time.Minute)
-		api.Boot(nil)
-	}, []string{"and was restarted"}},
-	"replaced after a crash loop": {func(w *dst.World) {
-		db, api := deploy(w, 0)
-		db.Crash()
-		time.Sleep(time.Minute)
-		api.Boot(func() error { select {} })
-		time.Sleep(time.Second)
-	}, []string{"and was restarted"}},
-	"library opens at last": {func(w *dst.World) {
-		db := w.Host("db", service())
-		db.WaitTCP(80)
-		h := w.Host("api").RestartPolicy(dst.RestartAlways)
-		var attempts atomic.Int32
-		dst.Embed(h, func() (int32, error) {
-			n := attempts.Add(1)
-			if 1 < n && n < 8 {
-				os.Exit(1)
-			}
-			return n, nil
-		}, nil)
-		db.Crash() // excuses the exits
-		h.Restart()
-		for attempts.Load() < 8 && w.Elapsed() < 5*time.Minute {
-			time.Sleep(100 * time.Millisecond)
-		}
-	}, nil},
-	"function exits": {func(w *dst.World) {
-		w.Host("api", func() error { os.Exit(3); return nil })
-		time.Sleep(time.Second)
-	}, []string{"main of host api failed (exit status 3) and stayed down"}},
-	"stops long after rot": {func(w *dst.World) {
-		h := w.Host("api", func() error { select {} })
-		for !w.Chaos(dst.Chaos{Kinds: dst.RottingDisks, Until: time.Minute}).Excuses(h) {
-			time.Sleep(2 * time.Minute)
-		}
-		time.Sleep(time.Hour)
-		h.Do(func() { panic("bad data") })
-	}, []string{"host api failed long after its disk had rotted"}},
-	"returns instead of starting again": {func(w *dst.World) {
-		h := w.Host("api", service()).WaitTCP(80)
-		faults := w.Chaos(dst.Chaos{Kinds: dst.Stalls})
-		h.Args("service", "-h").Crash() // -h exits with status 0
-		faults.Wait()
-	}, []string{"host api stopped serving"}},
-	"job on a former server": {func(w *dst.World) {
-		h := w.Host("api", service()).WaitTCP(80)
-		w.Chaos(dst.Chaos{Kinds: dst.Stalls}).Wait()
-		h.Boot(func() error { return nil })
-		time.Sleep(time.Second)
-	}, nil},
-	"never listens again": {func(w *dst.World) {
-		h := w.Host("api", service()).WaitTCP(80)
-		faults := w.Chaos(dst.Chaos{Kinds: dst.Stalls})
-		h.Args("service", "-startup=1h").Restart()
-		faults.Wait()
-	}, []string{"host api had not come back"}},
-}
-
-func init() {
-	for name, c := range notices {
-		child.Tests[name] = func(t *testing.T) { dst.Run(t, c.body) }
-	}
-	child.Tests["fails without its server"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			notices["never listens again"].body(w)
-			w.Failf("no answer")
-		})
-	}
-}
-
-func TestReportNamesHostThatIsNotBack(t *testing.T) {
-	child.Run(t, "fails without its server", "-dst.notices=all=hide").Has(t, "no answer", "host api had not come back")
-}
-
-func TestNotices(t *testing.T) {
-	for name, c := range notices {
-		t.Run(name, func(t *testing.T) {
-			got := child.Run(t, name, "-test.v").Passes(t).Says(t, c.want...)
-			if n := strings.Count(got.Out, " 5 seeds"); n != len(c.want) {
-				t.Errorf("got %d notices, want %d:\n%s", n, len(c.want), got.Out)
-			}
-		})
+			time.Sleep(time.Hour)
+			h.Do(func() { panic("bad data") })
+		},
+		"job on a former server": func(w *dst.World) {
+			h := w.Host("api", service()).WaitTCP(80)
+			w.Chaos(dst.Chaos{Kinds: dst.Stalls}).Wait()
+			h.Boot(func() error { return nil })
+			time.Sleep(time.Second)
+		},
+	} {
+		t.Run(name, func(t *testing.T) { dst.Run(t, body) })
 	}
 }

@@ -14,9 +14,11 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 )
+
+// A signalValue is control flow if a function of this package recovers it.
+type signalValue string
 
 // slowPanic starts a worker that panics, and returns while its deferred calls are running. Last is the
 // last of them.
@@ -27,7 +29,7 @@ func slowPanic(delay time.Duration, last func()) {
 		defer last()
 		defer time.Sleep(delay)
 		defer wg.Done()
-		panic("the first panic")
+		panic(signalValue("the first panic"))
 	}()
 	wg.Wait()
 }
@@ -155,7 +157,11 @@ func init() {
 	child.Tests["paused panic"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			app := w.Host("app")
-			app.Do(func() { slowPanic(time.Second, nothing) })
+			app.Go(func() {
+				defer time.Sleep(time.Second)
+				panic("the first panic")
+			})
+			time.Sleep(time.Millisecond)
 			app.Pause()
 		}, dst.Seeds(1))
 	}
@@ -206,8 +212,8 @@ func TestFirstPanicIsHeadline(t *testing.T) {
 	}
 }
 
-func TestPanicWithoutVerdict(t *testing.T) {
-	child.Run(t, "paused panic", "-test.v").Passes(t).Says(t, "host app panicked at unwind_sim_test.go:")
+func TestPanicThatIsCutShort(t *testing.T) {
+	child.Run(t, "paused panic", "-test.v").Has(t, "host app panicked: the first panic")
 }
 
 func TestPanicAfterExpectedFailure(t *testing.T) {
@@ -237,7 +243,6 @@ func TestKnownPanicHidesNoOther(t *testing.T) {
 
 // A goroutine that exits with a lock held keeps the deferred calls from reaching recover.
 func TestExitBlocksRecovery(t *testing.T) {
-	testbin.ExpectNotice(t, "before the panic could be judged")
 	dst.Run(t, func(w *dst.World) {
 		w.Host("app").Do(func() {
 			var mu sync.Mutex
@@ -274,7 +279,6 @@ func TestRecoveredPanicDelaysNoEnd(t *testing.T) {
 
 // Some panic is always in progress in these programs, and each is recovered.
 func TestPanicsWithoutEnd(t *testing.T) {
-	testbin.ExpectNotice(t, "before the panic could be judged")
 	var restarting func()
 	restarting = func() {
 		defer func() {
@@ -283,7 +287,7 @@ func TestPanicsWithoutEnd(t *testing.T) {
 		}()
 		defer time.Sleep(time.Second)
 		time.Sleep(time.Second)
-		panic("recovered")
+		panic(signalValue("recovered"))
 	}
 	overlapping := func() {
 		for range time.Tick(time.Second) {

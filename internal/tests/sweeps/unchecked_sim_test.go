@@ -12,30 +12,33 @@ import (
 )
 
 func init() {
-	child.Tests["unfinished"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			app, nap := w.Host("app"), func() { time.Sleep(2 * time.Second) }
-			w.At(app.AfterFile(dst.FileWrite, "state")).Do(nap)
-			app.Go(func() { _ = os.WriteFile("/tmp/state", []byte("x"), 0o600) })
-			app.Go(func() { w.Within("a nap", time.Minute, nap) })
-			if time.Sleep(time.Second); os.Getenv("FIXED") != "" {
-				nap()
-			}
-		})
-	}
-	child.Tests["late-error"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			w.Host("app", func() error { t.Error("too late"); return nil })
-		})
-	}
 	child.Tests["always-skips"] = func(t *testing.T) { dst.Run(t, func(*dst.World) { t.SkipNow() }) }
 }
 
-func TestUnfinishedChecksGetNotices(t *testing.T) {
-	p := newProject(t, "unfinished")
-	p.run().Passes(t).Says(t, "Scenario.Do was still running", "Within was still running")
-	p.run("FIXED=1").Passes(t).HasNot(t, "still running")
-	child.Run(t, "late-error").Passes(t).Says(t, "t.Error after the body returned was ignored")
+// The body returns while each of these is in progress, or has yet to begin.
+func TestWorkThatOutlivesTheBodyCounts(t *testing.T) {
+	for name, start := range map[string]func(w *dst.World, check func()){
+		"Scenario.Do": func(w *dst.World, check func()) {
+			w.At(w.Host("app").AfterFile(dst.FileWrite, "state")).Do(func() { time.Sleep(time.Minute); check() })
+			w.Host("app").Go(func() { _ = os.WriteFile("/tmp/state", []byte("x"), 0o600) })
+			time.Sleep(time.Second)
+		},
+		"Within": func(w *dst.World, check func()) {
+			w.Host("app").Go(func() { w.Within("a nap", time.Hour, func() { time.Sleep(time.Minute); check() }) })
+			time.Sleep(time.Second)
+		},
+		"Eventually": func(w *dst.World, check func()) {
+			go w.Eventually("a nap", time.Hour, func() error { time.Sleep(time.Minute); check(); return nil })
+			time.Sleep(time.Second)
+		},
+		"main": func(w *dst.World, check func()) { w.Host("app", func() error { check(); return nil }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) { start(w, func() {}) })
+			dst.Run(t, func(w *dst.World) { start(w, func() { t.Error("too late") }) }, dst.ExpectFailure("too late"))
+			dst.Run(t, func(w *dst.World) { start(w, func() { w.Failf("too late") }) }, dst.ExpectFailure("too late"))
+		})
+	}
 }
 
 func TestNoSeedChecked(t *testing.T) {

@@ -1,0 +1,115 @@
+package simnet
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+)
+
+// A Dependency is a host that the process on a [Stack] relies on: it has dialed that host, or has sent it
+// a datagram before receiving one from it. Its times count from the start of the world, and are
+// negative for what has not happened.
+type Dependency struct {
+	Host     string        // or [NameServer]
+	Hindered time.Duration // when the network last dropped, held, delayed or damaged a packet between the two
+	Refused  time.Duration // when the host last had no socket for a dial or a datagram
+}
+
+// A contact is what the process on a stack has had to do with another host.
+type contact struct {
+	Dependency
+	heard, needed bool
+	ports         []uint16 // that it has dialed
+}
+
+// contact returns the contact of the current process with a peer.
+func (s *Stack) contact(peer *Stack) *contact {
+	slot := (peer.index + 1) % (serverIndex + 1) // the name server comes first
+	for len(s.contacts) <= slot {
+		s.contacts = append(s.contacts, contact{Dependency: Dependency{Hindered: -1, Refused: -1}})
+	}
+	c := &s.contacts[slot]
+	c.Host = peer.name
+	return c
+}
+
+// Dependencies returns those of the stack's process. Like the two methods that follow, it is the
+// simulator's own, and is called in kernel context.
+func (s *Stack) Dependencies() (list []Dependency) {
+	for slot, c := range s.contacts {
+		if !c.needed {
+			continue
+		}
+		if s.behind != nil && slot < len(s.behind.contacts) { // beyond a NAT, the packets have its address
+			c.Hindered = max(c.Hindered, s.behind.contacts[slot].Hindered)
+			c.Refused = max(c.Refused, s.behind.contacts[slot].Refused)
+		}
+		list = append(list, c.Dependency)
+	}
+	return list
+}
+
+// DependOn adds a dependency that the process reaches without the network, through a socket file.
+func (s *Stack) DependOn(peer *Stack) { s.contact(peer).needed = true }
+
+// HasDialed reports whether the stack's process has dialed a TCP port of the host with an address.
+func (s *Stack) HasDialed(to netip.AddrPort) bool {
+	peer := s.peerAt(to.Addr())
+	return peer != nil && slices.Contains(s.contact(peer).ports, to.Port())
+}
+
+// peerAt returns the other host that has an address, or nil.
+func (s *Stack) peerAt(a netip.Addr) *Stack {
+	if peer := s.n.byAddr(a.Unmap()); peer != s {
+		return peer
+	}
+	return nil
+}
+
+func (s *Stack) noteDial(to netip.AddrPort) {
+	peer := s.peerAt(to.Addr())
+	if peer == nil {
+		return
+	}
+	c := s.contact(peer)
+	c.needed = true
+	if !slices.Contains(c.ports, to.Port()) {
+		c.ports = append(c.ports, to.Port())
+	}
+}
+
+func (s *Stack) noteDatagramTo(a netip.Addr) {
+	if peer := s.peerAt(a); peer != nil {
+		c := s.contact(peer)
+		c.needed = c.needed || !c.heard
+	}
+}
+
+func (s *Stack) noteDatagramFrom(a netip.Addr) {
+	if peer := s.peerAt(a); peer != nil {
+		s.contact(peer).heard = true
+	}
+}
+
+// noteHindrance records that a fault affects the traffic between two hosts, either of which may be nil.
+func (n *Network) noteHindrance(a, b *Stack) {
+	if a != nil && b != nil && a != b {
+		a.contact(b).Hindered = n.w.Elapsed()
+		b.contact(a).Hindered = n.w.Elapsed()
+	}
+}
+
+// noteFate records what a packet's fate means for the hosts at its ends.
+func (n *Network) noteFate(what Verb, p *Datagram) {
+	switch what {
+	case Lost, BurstLost, Corrupted, Mangled, QueueDropped, CutOff, Unreachable, HeldBack, RuleDropped, Rejected, RuleDelayed, NATDropped:
+		n.noteHindrance(n.byAddr(p.src.Addr()), n.byAddr(p.dst.Addr()))
+	case NoPort:
+		from, to := n.byAddr(p.src.Addr()), n.byAddr(p.dst.Addr())
+		isRequest := p.proto == protoUDP || p.seg.flags&flagSYN != 0
+		if from != nil && to != nil && isRequest {
+			from.contact(to).Refused = n.w.Elapsed()
+		}
+	default:
+	}
+}

@@ -1,0 +1,103 @@
+package dst
+
+import (
+	"net/netip"
+	"slices"
+	_ "unsafe" // for go:linkname
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/custom"
+	"github.com/dstkit/dst/sched"
+)
+
+// supervised implements [life.World].
+type supervised struct{ *World }
+
+func (w supervised) Faulty() bool { return w.faults.hasCustom() || hook.Of(w.net).Faulty() }
+
+func (w supervised) Damaged(host string) bool { return w.hosts.lookup(host).diskFails() }
+
+// hasCustom reports whether a fault of World.AddFault is in effect.
+func (fs *faults) hasCustom() bool { return slices.ContainsFunc(fs.custom, (*custom.Fault).Active) }
+
+// awaitRecovery blocks until all hosts have come back after their faults, and have stayed up. It is called
+// outside kernel context.
+func (w *World) awaitRecovery() { w.awaitHosts(w.supervisor.Pending) }
+
+// awaitReturns is the part of awaitRecovery that every run needs after its body: a host must come back from
+// an excused ending, even if the test has not waited for that.
+func (w *World) awaitReturns() {
+	sched.Enter()
+	engine := w.faults.chaos
+	isExcusing := w.supervisor.Excusing()
+	isDue := !w.hasFailed() && (isExcusing || engine != nil || w.checker.HasChecks())
+	mustHeal := isDue && isExcusing && engine.Running()
+	sched.Leave()
+	if mustHeal {
+		engine.Stop()
+	}
+	if isDue {
+		w.awaitHosts(w.supervisor.Missing)
+	}
+}
+
+// awaitHosts blocks while pending reports true, and fails the seed for the hosts that outlast the patience.
+func (w *World) awaitHosts(pending func() bool) {
+	isOver := func() bool {
+		sched.Enter()
+		defer sched.Leave()
+		isLaterChaos := w.faults.chaos.Running()
+		return isLaterChaos || !w.faults.custom.Busy() && !pending()
+	}
+	if w.checker.AwaitHosts(life.Patience, isOver) {
+		return
+	}
+	sched.Enter()
+	defer sched.Leave()
+	if w.status.over {
+		return
+	}
+	for _, h := range w.hosts {
+		if h.service.OnBadDisk() {
+			n := notice.ExitOnBadDisk.With(notice.Host(h.name))
+			w.warn(n)
+			w.out.Note(n.Message) // a failure on another host may follow from it
+		}
+	}
+	for _, f := range w.supervisor.GiveUp() {
+		if f.Kind == event.TimedOut {
+			f = adapter{w}.Blame(f, w.hosts.lookup(f.Host).mainGoroutine())
+		}
+		w.status.fail(f)
+	}
+}
+
+// shutdownHook is called by the net/http of simulation builds when the context of Server.Shutdown ends
+// before the connections do. See internal/seam/files/net/http.
+//
+//go:linkname shutdownHook
+var shutdownHook func(requests []netip.AddrPort) //nolint:unused // read by net/http
+
+func init() { shutdownHook = shutdownGaveUp }
+
+// shutdownGaveUp is called outside kernel context.
+func shutdownGaveUp(requests []netip.AddrPort) {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return
+	}
+	sched.Enter()
+	defer sched.Leave()
+	h := hostOf(sched.CurrentProcess())
+	if h == nil || !h.current.Terminating() {
+		return
+	}
+	// A peer is a host that this one has dialed on the same port. Replicas keep streams to each other, and
+	// must survive their loss anyway.
+	isOfClient := func(request netip.AddrPort) bool { return !h.m.Stack().HasDialed(request) }
+	timeout := life.Timeout{Call: event.Innermost(event.Callers()), Harmless: !slices.ContainsFunc(requests, isOfClient)}
+	h.current.Timeouts = append(h.current.Timeouts, timeout)
+}
