@@ -1,6 +1,6 @@
 # Sourced by the scripts that compare the working tree with the last release.
 
-release=6924ad32
+release=74d43e0e
 
 # Lint applies to the code that was written after this earlier release.
 lint_base=3efe85c

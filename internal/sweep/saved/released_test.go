@@ -15,7 +15,7 @@ import (
 func TestReleasedFailuresAreReadWhole(t *testing.T) {
 	for _, dir := range []string{
 		"sweeps/testdata/v7-v8", "sweeps/testdata/v9", "servers/testdata/v9", "sweeps/testdata/tidy-00a2c0d4", "clusters/testdata/v11",
-		"sweeps/testdata/v12", "clusters/testdata/v12",
+		"sweeps/testdata/v12", "clusters/testdata/v12", "sweeps/testdata/v13", "generated/testdata/74d43e0e/v14",
 	} {
 		paths, err := filepath.Glob("../../tests/" + dir + "/testdata/dst/*/*")
 		if err != nil || len(paths) == 0 {

@@ -113,6 +113,7 @@ func init() {
 	child.Tests["two deadlocks"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { deadlocks(w, true) }, dst.Seeds(8))
 	}
+	// A release wrote testdata/v13 from this test, so its draws must not change.
 	child.Tests["large input"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			if os.Getenv("EDITED") != "" {
