@@ -13,14 +13,14 @@ import (
 	"github.com/dstkit/dst/internal/shrink"
 )
 
-// reduceInputs minimizes the test's draws, if the run has few enough faults to afford that.
-func (q *inquiry) reduceInputs() {
+// findInputs looks for the draws that the failure needs, if the run has few enough faults to afford that.
+func (q *inquiry) findInputs() {
 	s := q.search
 	q.inputs = shrink.Inputs{}
 	hasSpareTime := !s.Options().Slow && !q.Budget.Tight
 	if s.Faults() == 0 || hasSpareTime && q.hasFewFaults() {
 		q.allow(scheduleShare, s.Runs()+inputRuns)
-		q.inputs = s.ReduceInputs()
+		q.inputs = s.FindInputs()
 	}
 }
 
@@ -46,6 +46,10 @@ func (q *inquiry) explainInputs() {
 	}
 	for _, name := range names[first:] {
 		v.Details = append(v.Details, "it also needs "+name)
+	}
+	for _, d := range q.inputs.Lowered {
+		value := draw.Describe([]draw.Draw{d})
+		v.Details = append(v.Details, fmt.Sprintf("it also fails with a value as small as %s (%s)", value, d.Place(q.shown.InputsToFailure())))
 	}
 	q.add(v)
 	// A run that only lacks the operations differs in everything that they do.

@@ -108,7 +108,7 @@ func (q *inquiry) minimize() {
 		s.Refine()
 	}
 	q.reduceCalls()
-	q.reduceInputs()
+	q.findInputs()
 	affordsDraws := !q.search.Options().Slow || s.Faults() == 0 && !q.Budget.Tight
 	if !hunted && affordsDraws {
 		q.explainDraws()

@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event/draw"
@@ -21,6 +22,7 @@ const mostInputs = 12
 // Inputs are the draws of the test that a failure needs.
 type Inputs struct {
 	Keys    []uint64
+	Lowered []draw.Draw // those that also fail with a smaller value, each with the smallest
 	Passing *sched.Plan // the smallest run with another value for one of them, if that passes
 }
 
@@ -39,9 +41,9 @@ type neededDraw struct {
 	avoiding end
 }
 
-// ReduceInputs moves the test's draws toward their first choices. It returns those that the failure needs,
-// unless they are more than a reader can use.
-func (s *Search) ReduceInputs() (needed Inputs) {
+// FindInputs returns the test's draws that the failure needs, unless they are more than a reader can use.
+// It adopts no run with other values: those may collide, so that a correct program fails too.
+func (s *Search) FindInputs() (needed Inputs) {
 	s.countAs("inputs", func() {
 		s.removeOperations()
 		x := &inputSearch{Search: s, run: s.draws()}
@@ -49,17 +51,24 @@ func (s *Search) ReduceInputs() (needed Inputs) {
 			return
 		}
 		x.findNeeded()
-		if x.simplify() && !x.isThrifty() { // the simpler run may fail by other draws
-			x.findNeeded()
-		}
 		if len(x.needed) > mostInputs {
 			return
 		}
-		x.needed = slices.DeleteFunc(x.needed, x.isWeak)
+		x.beginPhase()
+		var strong []neededDraw
 		for _, n := range x.needed {
-			needed.Keys = append(needed.Keys, x.run[n.index].Key)
+			d := x.run[n.index]
+			d.Value = x.lowest(n.index)
+			if n.isWeak(d) {
+				continue
+			}
+			strong = append(strong, n)
+			needed.Keys = append(needed.Keys, d.Key)
+			if d.Value != x.run[n.index].Value {
+				needed.Lowered = append(needed.Lowered, d)
+			}
 		}
-		needed.Passing = x.passing()
+		needed.Passing = x.passing(strong)
 	})
 	return needed
 }
@@ -93,13 +102,26 @@ func (x *inputSearch) findWitnesses() bool {
 // findNeeded starts with the last choices, since a first one tends to turn on an option with failures of
 // its own. A thrifty search cannot afford to tell those apart.
 func (x *inputSearch) findNeeded() {
-	x.needed = nil
 	x.beginPhase()
-	x.explore(x.movable(lastChoice), lastChoice)
+	x.exploreSites(x.movable(lastChoice), lastChoice)
 
-	isTooCostly := func(i int) bool { return x.isThrifty() && x.run[i].Bound >= fewChoices && !isWide(x.run[i]) }
+	isTooCostly := func(i int) bool { return x.isThrifty() && x.run[i].Bound >= fewChoices }
 	x.beginPhase()
-	x.explore(slices.DeleteFunc(x.movable(firstChoice), isTooCostly), firstChoice)
+	x.exploreSites(slices.DeleteFunc(x.movable(firstChoice), isTooCostly), firstChoice)
+}
+
+// exploreSites is like explore. If there is time, it moves one site at a time: draws that are moved together
+// may collide, and fail for that reason.
+func (x *inputSearch) exploreSites(group []int, e end) {
+	if x.isThrifty() {
+		x.explore(group, e)
+		return
+	}
+	start := 0
+	for _, next := range append(x.siteStarts(group), len(group)) {
+		x.explore(group[start:next], e)
+		start = next
+	}
 }
 
 // movable returns the test's own draws that are not at an end, and not known to be needed. Those of a
@@ -119,10 +141,34 @@ func (x *inputSearch) movable(e end) []int {
 	return list
 }
 
+// lowest returns the smallest value of a draw with which the run still fails.
+func (x *inputSearch) lowest(i int) uint64 {
+	d := x.run[i]
+	lowest := d.Value
+	fails := func(value uint64, _ ...uint64) bool {
+		if x.left <= 0 {
+			return false
+		}
+		x.left--
+		draws := slices.Clone(x.run)
+		draws[i].Value = value
+		if !x.Fails(x.runDealt(trial.Input{Plan: new(x.plan)}, draws, held).Summary) {
+			return false
+		}
+		lowest = value
+		return true
+	}
+	isSearchable := 0 < d.Bound && d.Bound <= math.MaxInt32
+	if d.Value == 0 || fails(0) || !isSearchable || d.Value == 1 || fails(1) {
+		return lowest
+	}
+	Boundary(int(d.Value), 1, 1, func(n int) uint64 { return uint64(n) }, fails) //nolint:gosec // they are small
+	return lowest
+}
+
 // isWeak reports whether nearly all values of a draw fail, as where it only leaves an option off.
-func (x *inputSearch) isWeak(n neededDraw) bool {
-	d := x.run[n.index]
-	return n.avoiding == firstChoice && d.Bound >= fewChoices && d.Value == 1
+func (n neededDraw) isWeak(lowest draw.Draw) bool {
+	return n.avoiding == firstChoice && lowest.Bound >= fewChoices && lowest.Value == 1
 }
 
 // explore adds the needed draws among some, by moving ever smaller groups of them to an end. It reports
@@ -156,16 +202,21 @@ func (x *inputSearch) exploreHalves(group []int, e end) {
 
 // middle returns where to split a group. It halves its sites, or else its draws.
 func (x *inputSearch) middle(group []int) int {
-	var starts []int
+	starts := x.siteStarts(group)
+	if len(starts) == 0 {
+		return len(group) / 2
+	}
+	return starts[len(starts)/2]
+}
+
+// siteStarts returns where the draws of each site begin in a group, apart from the first.
+func (x *inputSearch) siteStarts(group []int) (starts []int) {
 	for k := 1; k < len(group); k++ {
 		if x.run[group[k]].Site != x.run[group[k-1]].Site {
 			starts = append(starts, k)
 		}
 	}
-	if len(starts) == 0 {
-		return len(group) / 2
-	}
-	return starts[len(starts)/2]
+	return starts
 }
 
 // avoidsAlways reports whether a run with moved draws gets past the failure despite its faults, and whether
@@ -212,11 +263,11 @@ func (x *inputSearch) moved(group []int, e end) []draw.Draw {
 
 // passing returns a plan that passes with another value for the first needed draw, or nil. Beside faults,
 // the run without one of those is the better contrast.
-func (x *inputSearch) passing() *sched.Plan {
-	if len(x.needed) == 0 || x.Faults() > 0 {
+func (x *inputSearch) passing(needed []neededDraw) *sched.Plan {
+	if len(needed) == 0 || x.Faults() > 0 {
 		return nil
 	}
-	r := x.move(x.plan, []int{x.needed[0].index}, x.needed[0].avoiding)
+	r := x.move(x.plan, []int{needed[0].index}, needed[0].avoiding)
 	if !r.Passed {
 		return nil
 	}

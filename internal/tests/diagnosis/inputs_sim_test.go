@@ -132,9 +132,9 @@ func init() {
 	})
 }
 
-// The report has the smallest inputs that fail, and only those that the failure needs.
+// The report has only the inputs that the failure needs, and the smallest values that fail.
 func init() {
-	add("smallest input", scenario{want: []string{"IntN(10000) = 4097 (@size)", "4097 bytes are truncated, with the flags 0"}, not: []string{"IntN(8)"},
+	add("smallest input", scenario{want: []string{"the test drew IntN(10000) = ", "as small as IntN(10000) = 4097 (@size)"}, not: []string{"IntN(8)"},
 		body: func(w *dst.World) {
 			flags := w.Rand().IntN(8)
 			if size := w.Rand().IntN(10000); size > 4096 { // @size
@@ -150,7 +150,7 @@ func init() {
 				w.Failf("compression is broken")
 			}
 		}})
-	add("input that is a probability", scenario{want: []string{"Float64() = 0 (@chance)"}, body: func(w *dst.World) {
+	add("input that is a probability", scenario{want: []string{"as small as Float64() = 0 (@chance)"}, body: func(w *dst.World) {
 		if w.Rand().Float64() < 0.1 { // @chance
 			w.Failf("the rare path is broken")
 		}
@@ -199,6 +199,17 @@ func init() {
 		b := w.Rand().IntN(1 << 24)
 		if a>>20 == b>>20 {
 			w.Failf("a key is overwritten (%s)", fmt.Sprint("distance=", a-b))
+		}
+	}})
+	add("inputs that collide at an end", scenario{want: []string{"as small as IntN(300) = 128 (@reading)"}, not: []string{"Int64N"}, body: func(w *dst.World) {
+		first := w.Rand().Int64N(1<<50) >> 20
+		second := w.Rand().Int64N(1<<50) >> 20
+		value := w.Rand().IntN(300) // @reading
+		readings := map[int64]int{}
+		readings[first] = min(value, 127)
+		readings[second] = -1
+		if readings[first] != value {
+			w.Failf("the first reading is %d, want %d", readings[first], value)
 		}
 	}})
 	add("inputs that form names", scenario{want: []string{"the test drew IntN(28)"}, not: []string{"by 0 minutes"}, body: func(w *dst.World) {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -88,6 +87,27 @@ func retries(w *dst.World, unsafe ...string) {
 	})
 }
 
+// recordReadings relies on two random times being in different seconds, as they are in all but one of 30
+// million seeds.
+func recordReadings(w *dst.World) {
+	const year = int64(365 * 24 * time.Hour)
+	readings := map[int64]int{}
+	record := func(at time.Time, value int) {
+		if os.Getenv("FIXED") == "" {
+			value %= 128
+		}
+		readings[at.Unix()] = value
+	}
+	first := time.Unix(0, w.Rand().Int64N(year))
+	second := time.Unix(0, w.Rand().Int64N(year))
+	value := w.Rand().IntN(300)
+	record(first, value)
+	record(second, value+1)
+	if got := readings[first.Unix()]; got != value {
+		w.Failf("the first reading is %d, want %d", got, value)
+	}
+}
+
 func init() {
 	child.Tests["one unsafe retry"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { retries(w, "/charge") }, dst.Seeds(20))
@@ -113,6 +133,7 @@ func init() {
 	child.Tests["two deadlocks"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { deadlocks(w, true) }, dst.Seeds(8))
 	}
+	child.Tests["readings"] = func(t *testing.T) { dst.Run(t, recordReadings) }
 	// A release wrote testdata/v13 from this test, so its draws must not change.
 	child.Tests["large input"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
@@ -154,43 +175,33 @@ func TestFaultsOfOneRequestShareRow(t *testing.T) {
 	rowsOf(t, child.RunIn(t, t.TempDir(), "two unsafe retries", nil, diagnosed).Has(t), 2)
 }
 
-func TestSavedFailureKeepsSmallestInput(t *testing.T) {
+func TestSavedFailurePassesCorrectCode(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	child.RunIn(t, dir, "large input", nil, diagnosed).Has(t, "500 bytes")
-	files, err := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
-	if err != nil || len(files) != 1 {
-		t.Fatalf("got the saved failures %v and the error %v, want one", files, err)
-	}
-	saved := child.ReadFile(t, files[0])
-	if !strings.HasPrefix(saved, "dst saved failure 13\n") || !strings.Contains(saved, " gives 500 of 1000\n") {
-		t.Fatalf("got the saved failure\n%s", saved)
-	}
-	child.RunIn(t, dir, "large input", nil, "-dst.seeds=kept").Has(t, "500 bytes")
-	if r := child.RunIn(t, dir, "large input", []string{"FIXED=1"}); r.Failed {
-		t.Errorf("the fixed test fails:\n%s", r.Out)
-	}
+	p := newProject(t, "readings")
+	p.run().Has(t, "saved seed")
+	p.run("-dst.seeds=kept").Has(t, "the first reading is")
+	p.run("FIXED=1").Passes(t).HasNot(t, "out of date")
+}
 
+const savedInput = "testdata/dst/TestChild/1"
+
+func TestEditedInputs(t *testing.T) {
+	t.Parallel()
 	for line, want := range map[string]string{
 		" gives 1000 of 1000":               "expected a choice below 1000, found 1000",
 		" gives many of 1000":               `expected "draw KEY gives N of N"`,
 		" gives 500 of 1000\ngeneration 12": "expected a generation from 9 to 11",
 		" gives 500 of 1000\ngeneration 11": "500 bytes",
 	} {
-		if err := os.WriteFile(files[0], []byte(strings.Replace(saved, " gives 500 of 1000", line, 1)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		child.RunIn(t, dir, "large input", nil, "-dst.seeds=kept").Has(t, want)
+		p := releasedProject(t, "large input", "v13")
+		p.write(savedInput, strings.Replace(p.read(savedInput), " gives 500 of 1000", line, 1))
+		p.run("-dst.seeds=kept", "-dst.shrink=0").Has(t, want)
 	}
 }
 
 func TestSavedInputIsSoughtAfterAnEdit(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	child.RunIn(t, dir, "large input", nil, diagnosed).Has(t, "500 bytes")
-	r := child.RunIn(t, dir, "large input", []string{"EDITED=1", "FIXED=1"}, "-dst.seeds=kept")
-	if !strings.Contains(r.Out, "the test no longer draws the inputs") {
-		t.Errorf("the file is not out of date:\n%s", r.Out)
-	}
-	child.RunIn(t, dir, "large input", []string{"EDITED=1"}, "-dst.seeds=kept").Has(t, "bytes are truncated")
+	p := releasedProject(t, "large input", "v13")
+	p.run("EDITED=1", "FIXED=1", "-dst.seeds=kept").Says(t, "the test no longer draws the inputs")
+	p.run("EDITED=1", "-dst.seeds=kept").Has(t, "bytes are truncated")
 }
