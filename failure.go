@@ -97,11 +97,6 @@ func (s *status) keepAt(index int, f event.Failure) {
 	f.Grade = gradeOf(f)
 	f.InOperation = inOperation()
 	f.Reporter = sched.CurrentGoroutine()
-	if !s.ended.Load() && w.isCalibratedPanic(f) { // later failures may only follow from it
-		w.out.SetAside = append(w.out.SetAside, f)
-		s.stop()
-		return
-	}
 	if !w.out.IsKnown(f) {
 		w.checker.Failing(f)
 		if !s.failed && !s.ended.Load() {

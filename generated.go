@@ -7,7 +7,6 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/sweep/calibration"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -51,15 +50,6 @@ func (w *World) describeHosts() []calls.Host {
 		list = append(list, host)
 	}
 	return list
-}
-
-// isCalibratedPanic reports whether f is among the findings of the test's calibration file. A run that lists
-// its calls is a saved failure or a part of a diagnosis, so its panic has to count.
-func (w *World) isCalibratedPanic(f event.Failure) bool {
-	if w.generated == nil || w.request.Calls.Calibrating || trial.ScriptOf(w.request.Plan) != nil {
-		return false
-	}
-	return calibration.HasPanic(w.request.Calls.Profile, f)
 }
 
 // endsGenerated reports whether f is a crash under a generated workload. Its calls would only cause that

@@ -21,6 +21,7 @@ func (h *Host) calibrate(load workload.Config, generated, ready Op) {
 		patience   = time.Minute
 	)
 	w := h.w
+	load.Timeout = max(load.Timeout, w.generated.Patience)
 	perform := func(op Op, id int) (err error) {
 		w.Within("a generated call returns", load.Patience+load.Timeout, func() {
 			h.Do(func() {

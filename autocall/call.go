@@ -156,7 +156,7 @@ func (c *call) invoke(f reflect.Value, args []reflect.Value) (results []reflect.
 	patience := c.deadline.Sub(start)
 	isTelling := patience >= c.timeout/2 // otherwise the earlier calls have used up the time
 	delay := closeDelay
-	if c.method.Blocks {
+	if c.method.Blocks && c.Patience == 0 {
 		patience = min(patience, blockingTime)
 	}
 	if (c.method.Blocks || c.Calibrating) && !c.method.takesContext() {

@@ -35,7 +35,9 @@ func (p *clusterPlan[C]) on(n *cluster.Node, timeout time.Duration, f func(conte
 	}
 }
 
-func (p *clusterPlan[C]) timeout() time.Duration { return p.cluster.Spec().Load.Timeout }
+func (p *clusterPlan[C]) timeout() time.Duration {
+	return max(p.cluster.Spec().Load.Timeout, p.run.Patience)
+}
 
 func (p *clusterPlan[C]) operate(ctx context.Context, call dst.Call) error {
 	const downtime = 2 * time.Second

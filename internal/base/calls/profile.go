@@ -21,6 +21,14 @@ func (p *Profile) Method(name string) *Method {
 	return p.Methods[i]
 }
 
+// Findings returns those of all methods.
+func (p *Profile) Findings() (all []Finding) {
+	for _, m := range p.Methods {
+		all = append(all, m.Findings...)
+	}
+	return all
+}
+
 // A Method is a method of the client, or of an object that a call returns.
 type Method struct {
 	Name string // "Begin" for the client, and "kv.Tx.Commit" for an object
@@ -59,5 +67,5 @@ func IsMethod(name string) bool {
 type Finding struct {
 	Message string
 	Place   string   // the function and line of a panic, or ""
-	Calls   []string // see [Listing]
+	Calls   []string // a comment with the seed, and a [Listing]
 }

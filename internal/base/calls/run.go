@@ -1,5 +1,7 @@
 package calls
 
+import "time"
+
 // The names of the operations of a generated workload.
 const (
 	CallsOp = "generated calls"
@@ -13,6 +15,8 @@ type Setup struct {
 	Path        string   // of the profile's file
 	Command     string   // that calibrates the test
 	Calibrating bool     // the run makes one call at a time, and ends before the workload
+
+	Patience time.Duration // for which each call may block, in an experiment of calibration; otherwise 0
 }
 
 // A Run connects package autocall to a world. It is used in kernel context, except for Refuse.

@@ -24,10 +24,11 @@ const (
 
 // A Calibrator improves a profile by runs of its test.
 type Calibrator struct {
-	Profile *calls.Profile
+	calls.Setup
 
-	// Run runs a seed with the profile, without faults and up to its first failure. The script may be nil.
-	Run      func(seed uint64, script *calls.Script) *trial.Outcome
+	// Run runs a seed without faults, up to its first failure. The script may be nil.
+	Run      func(seed uint64, setup calls.Setup, script *calls.Script) *trial.Outcome
+	IsKnown  func(message string) bool // reports whether the user has accepted a failure
 	HasTime  func() bool
 	MostRuns uint64
 
@@ -38,6 +39,7 @@ type Calibrator struct {
 	dropped     []string                // describes what the file had that no longer applies
 	unexplained []calls.Finding         // that minimization has left with many calls
 	stopped     map[string]string       // why a method has got the mark "stops" or "skip"
+	starved     map[string]bool         // the methods that block after calls that have failed
 }
 
 // ErrNoWorkload is the result of [Calibrator.Calibrate] for a test that generates no calls.
@@ -49,6 +51,7 @@ func (c *Calibrator) Calibrate() error {
 	c.earlier = map[string]calls.Method{}
 	c.tallies = map[string]*tally{}
 	c.stopped = map[string]string{}
+	c.starved = map[string]bool{}
 	for _, m := range c.Profile.Methods {
 		c.earlier[m.Name] = *m
 		m.Findings = nil
@@ -74,7 +77,7 @@ func (c *Calibrator) Calibrate() error {
 
 // listMethods fits the profile to the client, by a run without calls.
 func (c *Calibrator) listMethods() error {
-	o := c.Run(1, new(calls.Script))
+	o := c.Run(1, c.Setup, new(calls.Script))
 	switch {
 	case o.Failed():
 		return failsAnyway(o)
@@ -108,22 +111,34 @@ func failsAnyway(o *trial.Outcome) error {
 	return fmt.Errorf("expected a test that passes without faults and generated calls, found this failure in seed %d: %s", o.Seed(), f.Message)
 }
 
+// search is like Run, but a known panic fails the run too. As a finding, it lets later runs get past its calls.
+func (c *Calibrator) search(seed uint64, script *calls.Script) *trial.Outcome {
+	o := c.Run(seed, c.Setup, script)
+	o.Known = o.Known && o.Failures[0].Kind != event.Panic
+	return o
+}
+
 // study learns from one seed, and reports whether that has brought news.
 func (c *Calibrator) study(seed uint64) (isNews bool, err error) {
-	o := c.Run(seed, nil)
+	o := c.search(seed, nil)
 	for name, reason := range o.Calls.Unfit {
 		c.tallies[name].unfit = reason
 	}
 	if !o.Failed() {
-		return c.learn(o.Calls.Made), nil
+		return c.learn(c.screen(seed, o.Calls.Made)), nil
 	}
-	made := o.Calls.Made[:o.Calls.Sound]
+	made := slices.Clone(c.screen(seed, o.Calls.Made[:o.Calls.Sound]))
 	if c.hasSeen(o) {
 		return c.learn(made), nil
 	}
-	smallest := c.minimize(seed, o)
+	// A crash is not to be blamed on a call that merely came last.
+	target := shrink.New(shrink.Options{Target: o.Summary()})
+	smallest := c.minimize(o, func(rerun *trial.Outcome) bool { return target.Fails(rerun.Summary()) })
 	culprits := smallest.CallsToFailure()
 	if len(calls.Names(culprits)) == 0 {
+		if c.IsKnown(smallest.Failures[0].Message) {
+			return c.learn(made), nil
+		}
 		return false, failsAnyway(smallest)
 	}
 	isSuspect := func(m calls.Made) bool { return m.Operation == suspect(smallest).Operation }
@@ -142,20 +157,18 @@ func (c *Calibrator) hasSeen(o *trial.Outcome) bool {
 	return has(c.unexplained, finding) || slices.ContainsFunc(calls.Names(o.CallsToFailure()), hasPanic)
 }
 
-// minimize returns a run with the failure of another, and the few calls that it needs. So a crash is not
-// blamed on a call that merely came last.
-func (c *Calibrator) minimize(seed uint64, failed *trial.Outcome) *trial.Outcome {
+// minimize returns a run that fails like another, with the few calls that it needs.
+func (c *Calibrator) minimize(failed *trial.Outcome, fails func(*trial.Outcome) bool) *trial.Outcome {
 	const mostReruns = 100
 	reruns := 0
 	smallest := failed
-	target := shrink.New(shrink.Options{Target: failed.Summary()})
 	shrink.FewestCalls(calls.ScriptOf(failed.CallsToFailure()).Calls, func(list []calls.Call) bool {
 		if reruns == mostReruns || !c.HasTime() {
 			return false
 		}
 		reruns++
-		o := c.Run(seed, &calls.Script{Calls: list})
-		if !target.Fails(o.Summary()) {
+		o := c.search(failed.Seed(), &calls.Script{Calls: list})
+		if !fails(o) {
 			return false
 		}
 		smallest = o
@@ -185,7 +198,7 @@ func suspect(o *trial.Outcome) calls.Made {
 func (c *Calibrator) blame(o *trial.Outcome) bool {
 	f, made := o.Failures[0], o.CallsToFailure()
 	hung := slices.IndexFunc(made, func(m calls.Made) bool { return m.Result == calls.Running && !m.CanEnd })
-	if f.Kind == event.TimedOut && hung >= 0 && !f.Locking {
+	if f.Kind == event.TimedOut && hung >= 0 && !f.Locking && c.isByDesign(made, made[hung]) {
 		c.Profile.Method(made[hung].Name).Skip = true
 		c.stopped[made[hung].Name] = "it never returns, and has neither a context nor a Close"
 		return true
@@ -194,18 +207,22 @@ func (c *Calibrator) blame(o *trial.Outcome) bool {
 	// A call may well stop a node, but it must not leave one that neither serves nor refuses requests.
 	m := c.Profile.Method(suspect(o).Name)
 	isWedged := o.Calls.Unready.Blocked && !o.Calls.Unready.HasExited
-	if f.Kind == event.TimedOut && o.Calls.Unready.Error != "" && !isWedged {
+	if f.Kind == event.TimedOut && o.Calls.Unready.Error != "" && !isWedged && (m.Stops || c.isByDesign(made, suspect(o))) {
 		m.Skip = m.Stops // a restart has not helped
 		m.Stops = !m.Skip
 		c.stopped[m.Name] = "the node is not ready afterwards: " + o.Calls.Unready.Error
 		return true
 	}
 
-	finding := findingOf(f)
+	return record(m, findingOf(f), o)
+}
+
+// record adds a finding to a method, with the calls of its run. It reports whether the finding is news.
+func record(m *calls.Method, finding calls.Finding, o *trial.Outcome) bool {
 	if has(m.Findings, finding) {
 		return false
 	}
-	finding.Calls = calls.Listing(made)
+	finding.Calls = append([]string{fmt.Sprintf(seedLine, o.Seed())}, calls.Listing(o.CallsToFailure())...)
 	m.Findings = append(m.Findings, finding)
 	return true
 }
@@ -235,11 +252,27 @@ func has(list []calls.Finding, f calls.Finding) bool {
 	})
 }
 
-// HasPanic reports whether f is a panic that a profile has among its findings. The profile may be nil.
-func HasPanic(p *calls.Profile, f event.Failure) bool {
-	finding := findingOf(f)
-	if p == nil || finding.Place == "" {
-		return false
+// Recheck makes the calls of some findings again, and describes the failures that they still cause.
+func (c *Calibrator) Recheck(findings []calls.Finding) ([]string, error) {
+	var remaining []calls.Finding
+	for _, f := range findings {
+		seed, script, err := parseListing(f.Calls)
+		if err != nil {
+			return nil, err
+		}
+		o := c.Run(seed, c.Setup, script)
+		var found []calls.Finding
+		if o.Failed() {
+			found = append(found, findingOf(o.Failures[0]))
+		} else {
+			for _, starved := range c.findStarved(seed, o.Calls.Made) {
+				found = append(found, starvationOf(lastCall(starved).Name))
+			}
+		}
+		for _, again := range found {
+			again.Calls = f.Calls
+			remaining = append(remaining, again)
+		}
 	}
-	return slices.ContainsFunc(p.Methods, func(m *calls.Method) bool { return has(m.Findings, finding) })
+	return c.describe(remaining), nil
 }

@@ -28,7 +28,6 @@ type tally struct {
 	blocksAlone bool           // see [calls.Made.IsAlone]
 	errors      map[string]int // by their shape
 	commonest   string         // an error with the most frequent shape
-	opens       bool           // it has returned an object that was closed
 	unfit       string         // see [calls.Log.Unfit]
 }
 
@@ -40,9 +39,6 @@ func (c *Calibrator) learn(made []calls.Made) (isNews bool) {
 	added := map[string]int{}
 	for i, call := range made {
 		if call.Closing {
-			if t := c.tallies[producers[call.Receiver].Name]; t != nil {
-				t.opens = true
-			}
 			continue
 		}
 		for _, variable := range call.Results {
@@ -148,7 +144,9 @@ func (c *Calibrator) outlastsQuotas(m *calls.Method) bool {
 		call.Method = m.Name
 		script.Calls = append(script.Calls, call)
 	}
-	o := c.Run(1, script)
-	hasFailed := func(made calls.Made) bool { return made.Result == calls.Failed }
+	o := c.Run(1, c.Setup, script)
+	if o.Failed() && o.Failures[0].Kind != event.TimedOut { // a quota may make calls wait, but not crash
+		record(m, findingOf(o.Failures[0]), o)
+	}
 	return !o.Failed() && len(o.Calls.Made) > 0 && !slices.ContainsFunc(o.Calls.Made, hasFailed)
 }

@@ -45,6 +45,28 @@ func ParseLine(line string) (calls.Call, error) {
 	return c, nil
 }
 
+// seedLine precedes the calls of a finding. Without it, their seed is 1.
+const seedLine = "// seed %d"
+
+// parseListing reads [calls.Finding.Calls].
+func parseListing(lines []string) (seed uint64, script *calls.Script, err error) {
+	seed, script = 1, new(calls.Script)
+	operation := calls.Every
+	for _, line := range lines {
+		if strings.HasPrefix(line, "//") { // other comments change nothing
+			_, _ = fmt.Sscanf(line, seedLine, &seed)
+			_, _ = fmt.Sscanf(line, "// operation %d", &operation)
+			continue
+		}
+		c, err := ParseLine(fmt.Sprintf("call %d: %s", operation, line))
+		if err != nil {
+			return 0, nil, fmt.Errorf("in %#q: %w", text.Shorten(line, 80), err)
+		}
+		script.Calls = append(script.Calls, c)
+	}
+	return seed, script, nil
+}
+
 // withoutComment cuts a line at the first # outside quotes.
 func withoutComment(line string) string {
 	for i := 0; i < len(line); i++ {

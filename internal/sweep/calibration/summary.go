@@ -14,9 +14,6 @@ func (c *Calibrator) Summary() string {
 	var working, blocking, failing, stopping []string
 	for _, m := range c.Profile.Methods {
 		reason := c.stopped[m.Name]
-		if t := c.tallies[m.Name]; t.opens && t.blocksAlone && len(m.Works) > 0 {
-			stopping = append(stopping, m.Name+" may block even when all that it has returned is closed, as if a lock were kept")
-		}
 		switch {
 		case reason == "" && (m.Skip || m.Stops): // the file has said so
 		case m.Skip:
@@ -40,7 +37,6 @@ func (c *Calibrator) Summary() string {
 	}
 	if len(blocking) > 0 {
 		b.WriteString("\nthese block: " + strings.Join(blocking, ", "))
-		b.WriteString("\n    that fails no test, but unless they wait by design, another call or an open stream may hold a lock")
 	}
 	section := func(title string, lines []string) {
 		if len(lines) > 0 {
@@ -51,26 +47,27 @@ func (c *Calibrator) Summary() string {
 		}
 	}
 	section("these never succeeded; unless an error shows a bug, add arguments that work to API.Examples, or list the method in API.Skip:", failing)
-	section("these are marked in the file; if that behavior is not by design, it is a bug:", stopping)
+	section("these are marked in the file:", stopping)
 	section("these no longer fit the client, and were removed from the file:", c.dropped)
 	return b.String()
 }
 
 // Findings describes each failure that calibration has found, with its calls.
 func (c *Calibrator) Findings() []string {
-	var listed []calls.Finding
-	var blocks []string
-	for _, m := range c.Profile.Methods {
-		for _, f := range m.Findings {
-			if f.Place != "" && has(listed, f) {
-				continue
-			}
-			listed = append(listed, f)
-			blocks = append(blocks, titleOf(f)+"\n    "+strings.Join(f.Calls, "\n    "))
-		}
-	}
+	blocks := c.describe(c.Profile.Findings())
 	for _, f := range c.unexplained {
 		blocks = append(blocks, titleOf(f)+"\n    It was not reduced to a few calls, so the file does not list it. A sweep can explain it.")
+	}
+	return blocks
+}
+
+// describe returns a block for each cause among some findings that the user has not accepted.
+func (c *Calibrator) describe(findings []calls.Finding) (blocks []string) {
+	for i, f := range findings {
+		isRepeated := f.Place != "" && has(findings[:i], f)
+		if !isRepeated && !c.IsKnown(f.Message) {
+			blocks = append(blocks, titleOf(f)+"\n    "+strings.Join(f.Calls, "\n    "))
+		}
 	}
 	return blocks
 }

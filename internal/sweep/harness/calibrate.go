@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,44 @@ func (se *session) loadCalibration() {
 	s.Path = filepath.Join("testdata", se.test.StoredName()+".calls")
 	s.Command = se.commands.Rerun + " -dst.calibrate"
 	s.Profile, s.Err = calibration.Read(s.Path)
+	if s.Err != nil {
+		return
+	}
+	// Seeds avoid the calls of a finding, so they get only those that the user has accepted.
+	se.findings = s.Profile.Findings()
+	for _, m := range s.Profile.Methods {
+		m.Findings = slices.DeleteFunc(m.Findings, func(f calls.Finding) bool { return !se.opts.known(f.Message) })
+	}
+}
+
+// recheckFindings fails the test for the failures of its calibration file that still occur. The seeds
+// might miss them.
+func (h *harness) recheckFindings() {
+	h.t.Helper()
+	if len(h.findings) == 0 || !h.saves() || !h.replays() || testbin.FiltersSubtests(h.test.Name) {
+		return
+	}
+	running.Lock()
+	defer running.Unlock()
+	remaining, err := h.newCalibrator(func() bool { return true }).Recheck(h.findings)
+	if err != nil {
+		h.t.Errorf("dst: %s: %v; correct the file, or run: %s", h.calls.Path, err, h.calls.Command)
+	} else if len(remaining) > 0 {
+		const format = "dst: the calls in %s still cause %s\nIf a call now blocks or stops its node by design, run: %s"
+		h.t.Errorf(format, h.calls.Path, describeFindings(remaining), h.calls.Command)
+	}
+}
+
+func describeFindings(findings []string) string {
+	const advice = "Fix them, accept them with dst.KnownFailure, or list their methods in API.Skip."
+	title := text.Count(len(findings), "failure") + " without faults or concurrency:"
+	return title + "\n" + text.Printable(strings.Join(findings, "\n")) + "\n" + advice
+}
+
+func (h *harness) newCalibrator(hasTime func() bool) *calibration.Calibrator {
+	c := &calibration.Calibrator{Setup: h.calls, Run: h.runAlone, IsKnown: h.opts.known, HasTime: hasTime}
+	c.Calibrating = true
+	return c
 }
 
 // calibrate replaces the sweep by the runs that write the calibration file.
@@ -37,29 +76,21 @@ func (h *harness) calibrate() {
 	running.Lock()
 	defer running.Unlock()
 	defer h.finish("because -dst.calibrate replaces the sweep")
-	setup := h.calls
-	if errors.Is(setup.Err, fs.ErrNotExist) {
-		setup.Profile = new(calls.Profile)
-	} else if setup.Err != nil {
-		h.t.Errorf("dst: %s: %v; correct or remove the file", setup.Path, setup.Err)
-		return
-	}
-	setup.Err = nil
-	setup.Calibrating = true
-
 	end := cpu.Total() + calibrationBudget
 	if h.set.Budget != setting.Unset {
 		end = cpu.Total() + h.set.Budget
 	}
-	mostRuns := uint64(math.MaxUint64)
-	if h.requested && !h.set.Timed() {
-		mostRuns = h.sweep.Seeds.Len()
+	c := h.newCalibrator(func() bool { return cpu.Total() < end && h.mustStop() == "" })
+	if errors.Is(c.Err, fs.ErrNotExist) {
+		c.Profile = new(calls.Profile)
+		c.Err = nil
+	} else if c.Err != nil {
+		h.t.Errorf("dst: %s: %v; correct or remove the file", c.Path, c.Err)
+		return
 	}
-	c := calibration.Calibrator{
-		Profile:  setup.Profile,
-		Run:      func(seed uint64, script *calls.Script) *trial.Outcome { return h.runAlone(seed, &setup, script) },
-		MostRuns: mostRuns,
-		HasTime:  func() bool { return cpu.Total() < end && h.mustStop() == "" },
+	c.MostRuns = math.MaxUint64
+	if h.requested && !h.set.Timed() {
+		c.MostRuns = h.sweep.Seeds.Len()
 	}
 	err := c.Calibrate()
 	if errors.Is(err, calibration.ErrNoWorkload) {
@@ -68,25 +99,23 @@ func (h *harness) calibrate() {
 		return
 	}
 	if err == nil {
-		err = calibration.Write(setup.Path, c.Profile)
+		err = calibration.Write(c.Path, c.Profile)
 	}
 	if err != nil {
 		h.t.Errorf("dst: -dst.calibrate: %v", err)
 		return
 	}
-	h.console.show(fmt.Sprintf("wrote %s; %s", setup.Path, c.Summary()))
+	h.console.show(fmt.Sprintf("wrote %s; %s", c.Path, c.Summary()))
 	if findings := c.Findings(); len(findings) > 0 {
-		const advice = "Later runs mostly avoid these calls, and their panics no longer fail the test. Fix them, and calibrate again."
-		title := "dst: calibration found " + text.Count(len(findings), "failure") + " without faults or concurrency:"
-		fmt.Fprintf(h.t.Output(), "%s\n%s\n%s\n", title, text.Printable(strings.Join(findings, "\n")), advice)
+		fmt.Fprintf(h.t.Output(), "dst: calibration found %s\n", describeFindings(findings))
 		testbin.FailRecorded(h.t)
 	}
 }
 
 // runAlone runs a seed up to its first failure, without faults and under the default schedule.
-func (h *harness) runAlone(seed uint64, setup *calls.Setup, script *calls.Script) *trial.Outcome {
+func (h *harness) runAlone(seed uint64, setup calls.Setup, script *calls.Script) *trial.Outcome {
 	plan := trial.WithScript(sched.Plan{Calm: shrink.DefaultSchedule()}, script)
 	plan.KeepAll(sched.ChooseOperation, true)
 	in := trial.Input{Mode: h.opts.Mode, Plan: &plan, Extent: trial.ToEndOfBody}
-	return h.runner.control(seed, trial.Request{Input: in, Calls: setup})
+	return h.runner.control(seed, trial.Request{Input: in, Calls: &setup})
 }

@@ -178,6 +178,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	}
 	h.beginPoints()
 	h.replaySaved()
+	h.recheckFindings()
 	// Package testing blames a race on the subtest in which it is found.
 	h.quiet = !testing.Verbose() && h.set.Verbose < 1 && !testbin.FiltersSubtests(h.test.Name) &&
 		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"

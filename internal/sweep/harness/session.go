@@ -28,6 +28,7 @@ type session struct {
 	set       setting.Settings
 	commands  testbin.Commands
 	calls     calls.Setup
+	findings  []calls.Finding // of the calibration file
 	sweep     *sweep.Sweep
 	pool      *sweep.Pool
 	fuzzing   bool

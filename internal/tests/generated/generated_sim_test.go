@@ -188,7 +188,7 @@ func TestSavedFailureListsItsCalls(t *testing.T) {
 	replay(nilFilter, renamed).Has(t, "out of date: its call of Scan no longer fits the client", "found its failure again")
 }
 
-func TestCalibrationSetsPlainCrashesApart(t *testing.T) {
+func TestOnlyUserAcceptsFindings(t *testing.T) {
 	if testing.Short() {
 		t.Skip("calibration takes seconds")
 	}
@@ -196,8 +196,15 @@ func TestCalibrationSetsPlainCrashesApart(t *testing.T) {
 	p := newProject(t, "store", nilFilter).uncalibrated()
 	p.run("-dst.calibrate", "-dst.seeds=20").Has(t,
 		"1 failure without faults or concurrency", "(*store).list", "client.List(ctx, &generated_test.ListRequest{})", "Shutdown stops its node")
+	p.run("-dst.seeds=kept").Has(t, "TestChild.calls still cause 1 failure", "(*store).list")
+	p.run("-dst.seed=1", "-dst.shrink=0").Has(t, "seed 1 failed", "nil pointer")
+
 	// The method stays in the search, and most of its calls avoid the crash.
-	r := p.run("-dst.seeds=30").Passes(t).Says(t, "had a known failure", "(*store).list").HasNot(t, "never succeeded")
+	const known = "-dst.known=nil pointer"
+	p.run("-dst.seeds=kept", known).Passes(t)
+	p.run("-dst.calibrate", "-dst.seeds=8", known).Passes(t)
+	p.run("-dst.seeds=kept").Has(t, "still cause")
+	r := p.run("-dst.seeds=30", known).Passes(t).Says(t, "had a known failure", "(*store).list").HasNot(t, "never succeeded")
 	var passed int
 	_, counts, _ := strings.Cut(r.Out, "TestChild: ")
 	if _, err := fmt.Sscan(counts, &passed); err != nil || passed < 20 {
@@ -206,7 +213,7 @@ func TestCalibrationSetsPlainCrashesApart(t *testing.T) {
 
 	// Another panic is not known.
 	p.env = append(p.env, bugVariable+"="+string(nilMapAfterRestart))
-	p.run("-dst.seeds=30").Has(t, "failed: host a panicked: assignment to entry in nil map")
+	p.run("-dst.seeds=30", known).Has(t, "failed: host a panicked: assignment to entry in nil map")
 }
 
 func TestCalibrationTellsMistakesFromDesign(t *testing.T) {
@@ -230,6 +237,11 @@ func TestCalibrationTellsMistakesFromDesign(t *testing.T) {
 		{"catalog", none, "wrote", "method Rename\n\tsucceeds"},
 		{"catalog", none, "wrote", "method Log.Append\n\tworks"},
 		{"members", none, "Wait is never called", "method Wait\n\tskip"},
+		{"renderer", slotKeptOnError, "Render gets no response", `after client.Render(ctx, "") // the name is empty`},
+		{"renderer", stopOnEmptyName, `client.Preview(ctx, "")`, "finding"},
+		{"renderer", hangOnEmptyName, `client.Escape("") // has not returned`, "finding"},
+		{"renderer", panicAfterManyCalls, "the counter has overflowed", "finding"},
+		{"renderer", none, "these block: Lock, Login, Pop\n", "method Render\n\tworks"},
 	}
 	for _, test := range tests {
 		t.Run(test.service+"/"+string(test.bug), func(t *testing.T) {
@@ -239,6 +251,13 @@ func TestCalibrationTellsMistakesFromDesign(t *testing.T) {
 			if r.Failed != (test.bug != none) || !strings.Contains(p.calibration(), test.inFile) {
 				t.Errorf("failed: %t, want %q in the file:\n%s\n%s", r.Failed, test.inFile, p.calibration(), r.Out)
 			}
+			if test.bug == none {
+				return
+			}
+			// The file fails the test without any seed, until the bug is fixed.
+			p.run("-dst.seeds=kept").Has(t, "still cause", test.want)
+			p.env = nil
+			p.run("-dst.seeds=kept").Passes(t)
 		})
 	}
 }

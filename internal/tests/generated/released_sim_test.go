@@ -26,7 +26,10 @@ func TestReleasedFailureKeepsItsCalls(t *testing.T) {
 
 func TestReleasedCalibrationWithPanic(t *testing.T) {
 	t.Parallel()
-	releasedProject(t, "panics", "store", nilFilter).run("-dst.seeds=30", "-dst.shrink=0").Says(t, "nil pointer")
+	p := releasedProject(t, "panics", "store", nilFilter)
+	p.run("-dst.seeds=kept").Has(t, "still cause 1 failure", "nil pointer")
+	p.edit("after client.List(", "after client.List((")
+	p.run("-dst.seeds=kept").Has(t, "expected a call in Go's syntax", "correct the file")
 	releasedProject(t, "panics", "store", none).run("-dst.seeds=2").Passes(t)
 }
 

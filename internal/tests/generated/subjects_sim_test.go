@@ -33,6 +33,10 @@ const (
 	pollOutlastsContext    bug = "poll-outlasts-context"
 	evictSelf              bug = "evict-self"
 	miscountAfterEvict     bug = "miscount-after-evict"
+	slotKeptOnError        bug = "slot-kept-on-error"
+	stopOnEmptyName        bug = "stop-on-empty-name"
+	hangOnEmptyName        bug = "hang-on-empty-name"
+	panicAfterManyCalls    bug = "panic-after-many-calls"
 )
 
 // The environment of a child selects its bug, and the newer client of the store.
@@ -45,7 +49,7 @@ var load = dst.Workload{Until: 10 * time.Second, Checks: dst.AllChecks}
 
 // Each service has a calibration file in testdata, named after it.
 var services = map[string]func(*dst.World, bug){
-	"catalog": testCatalog, "store": testStore, "lone-store": testLoneStore,
+	"catalog": testCatalog, "store": testStore, "lone-store": testLoneStore, "renderer": testRenderer,
 	"locks": testLocks, "broker": testBroker, "counter": testCounter, "members": testMembers,
 }
 
