@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/custom"
@@ -132,16 +131,6 @@ func (fs *faults) ask(name, subject string) (applies bool, err error) {
 	}
 	question := point.Visit{Host: h.name, Op: point.Ask, Subject: subject, About: f.Name}
 	return fs.points.Ask(p.Machine(), question, f.Covers(&question)), nil
-}
-
-// noticeUnknownAvoided reports the custom faults of Avoid that the test lacks. The flag applies to all
-// tests, so that is no error.
-func (fs *faults) noticeUnknownAvoided() {
-	for _, n := range fs.avoided {
-		if _, err := fs.custom.Find(n.Point); err != nil && n.Family == point.CustomFaults && n.Point != "" {
-			fs.w.warn(notice.AvoidsNothing.With(err))
-		}
-	}
 }
 
 // InRequest returns the point at which the host calls [World.FaultApplies] for a request. Its only fault

@@ -56,7 +56,6 @@ func (fs *faults) newChaos(c Chaos) *chaos.Engine {
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
 	}
-	fs.noticeUnknownAvoided()
 	fs.setChaos(engine)
 	engine.SetDefaults()
 	return engine

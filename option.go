@@ -114,8 +114,8 @@ func Schedule(name string) Option {
 //
 // The pattern is matched against the message of each seed's first failure; for t.Error and t.Fatal,
 // that is what the seed logged. The test fails if no seed matches, or if a seed fails in another
-// way. A data race, a crash of the test process and a difference between two runs of a seed always
-// fail the test.
+// way. A data race, a crash of the test process, a difference between two runs of a seed, and an
+// error that keeps dst from running the test always fail it.
 //
 // Run stops at the first match, and explains it under go test -v. When seeds are requested with
 // -dst.seed or -dst.seeds, it runs all of them, explains the first match and counts the others.

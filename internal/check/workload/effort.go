@@ -2,7 +2,6 @@ package workload
 
 import (
 	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -99,10 +98,6 @@ func (w *Checker) awaitKnown() (forgo func(failure func() event.Failure) bool) {
 		f := failure()
 		sched.Enter()
 		defer sched.Leave()
-		if !w.out.IsKnown(f) || w.isForced() {
-			return false
-		}
-		w.Warn(notice.KnownEndsWait.With())
-		return true
+		return w.out.IsKnown(f) && !w.isForced()
 	}
 }

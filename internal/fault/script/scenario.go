@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -304,7 +303,6 @@ func (s *Scenario) verdict() (f *event.Failure, reached bool) {
 	case s.phase == begun || how.Plan != nil || how.Change != (trial.Change{}):
 		return nil, s.phase != awaiting
 	case len(s.w.out.SetAside) > 0: // it may be the reason, and no pattern sets a ToolError aside
-		s.w.Warn(notice.KnownEndsScenario.With())
 		return nil, s.phase != awaiting
 	case s.phase == due:
 		f.Message = fmt.Sprintf("%v: the body returned before the fault at the point %v began; call the scenario's Wait", s.place, t.Place)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -29,7 +28,6 @@ type World interface {
 	Restore(chaos.Host, point.Kind) // ends such a fault
 	AwaitRecovery()                 // blocks until all hosts have come back
 
-	Warn(notice.Notice) // prints a notice, even if the test passes
 }
 
 // Scenarios are those of one world. Their methods are called in kernel context, except for Missed.

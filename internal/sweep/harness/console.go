@@ -145,10 +145,12 @@ func (co *console) noticeUncounted(r *run) {
 	} else if !co.fuzzing || testbin.Flag("fuzz") != "" {
 		return
 	}
-	if r.out.CutShort() {
-		co.notice(notice.KnownEndsInput.With(subject, cause.Summary(r.out.Failures[0].Message)))
-	} else if r.out.Known {
-		co.notice(notice.KnownInInput.With(subject, cause.Summary(r.out.Failures[0].Message)))
+	if r.out.Known {
+		effect := ""
+		if r.out.CutShort() {
+			effect = ", and was not checked to its end"
+		}
+		co.notice(notice.KnownInInput.With(subject, effect, cause.Summary(r.out.Failures[0].Message)))
 	}
 	if r.out.Failed() {
 		return
@@ -200,12 +202,17 @@ func (co *console) hintsOf(o *trial.Outcome) notice.List {
 	return slices.DeleteFunc(o.Notices.Hints(), func(n notice.Notice) bool { return !co.shows(n.ID) || co.set.Notices.Names(n.ID) })
 }
 
-// checkPackage gives the notices about a package whose tests have all passed, and reports whether
-// -dst.notices allows them. It runs in the supervisor.
+// checkPackage reports whether a package whose tests have all passed had its test data, and only
+// notices that -dst.notices allows. It runs in the supervisor.
 func checkPackage(all []*sweep.Sweep) (ok bool) {
+	isRerun := setting.Last("seed") != "" // it replays no files
+	if err := saved.CheckTestdata(); err != nil && !isRerun {
+		fmt.Printf("dst: %s\n", text.Printable(err.Error()))
+		return false
+	}
 	ok = true
 	policy, _ := setting.Notices() // the tests have accepted it
-	for _, n := range slices.Concat(saved.Unclaimed(all), saved.MissingTestdata()) {
+	for _, n := range saved.Unclaimed(all) {
 		switch policy.Action(n.ID) {
 		case notice.Show:
 			testbin.Notice(n.Text())

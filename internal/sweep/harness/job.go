@@ -9,7 +9,6 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/diagnose"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -103,9 +102,6 @@ func (dg *diagnoser) charged(reason planner.Reason, f func()) time.Duration {
 
 // reportExpected explains the first expected failure, if the user is likely to look.
 func (dg *diagnoser) reportExpected(t *testing.T, r *run) {
-	if f := r.out.Failures[0]; f.Kind == event.ToolError && dg.sweep.Count.Expected == 1 {
-		dg.console.notice(notice.ExpectedToolError.With(f.Message))
-	}
 	if dg.sweep.Count.Expected == 1 && (dg.requested || testing.Verbose()) {
 		rep := dg.reporter.newReport(r)
 		dg.diagnose(r, rep, dg.limitFor(r), expectedLines)

@@ -52,7 +52,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 	if h.set.Verify && len(h.regressions.saved) > 0 {
 		seeds, h.verified = saved.Verification(h.regressions.saved)
 	} else if h.set.Verify {
-		h.console.noticeOnce(notice.NothingToVerify.With())
+		h.console.noticeOnce(notice.VerifySkipped.With("tests without saved failures have nothing to verify; they ran their usual seeds"))
 	}
 	return seeds
 }

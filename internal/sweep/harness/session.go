@@ -57,7 +57,7 @@ func (se *session) collectsPoints() bool {
 
 // expects reports whether a failure matches ExpectFailure.
 func (se *session) expects(f event.Failure) bool {
-	return se.opts.Expect != nil && f.Matches(se.opts.Expect.MatchString)
+	return se.opts.Expect != nil && f.Kind != event.ToolError && f.Matches(se.opts.Expect.MatchString)
 }
 
 // failed reports whether a run has failed, in this process or before a crash.

@@ -57,7 +57,7 @@ func Load(t artifact.Test, warn func(notice.Notice)) (list []*Failure, failed er
 			case named:
 				list = append(list, s)
 			case s.Version > 1 || s.Err == nil && s.Suspect == nil:
-				warn(notice.SavedMisnamed.With(s.Path))
+				warn(notice.SavedUnclaimed.With(testbin.Package(), s.Path, "name the file after its seed, or remove it"))
 			}
 		}
 	}
@@ -81,7 +81,7 @@ func Unclaimed(all []*sweep.Sweep) (notices notice.List) {
 	for _, path := range files {
 		claims := func(s *sweep.Sweep) bool { return slices.Contains(dirs(s.Test), filepath.Dir(path)) }
 		if _, ok := seedOf(filepath.Base(path)); ok && !slices.ContainsFunc(all, claims) {
-			notices.Add(notice.SavedUnclaimed.With(testbin.Package(), filepath.Dir(path)))
+			notices.Add(notice.SavedUnclaimed.With(testbin.Package(), filepath.Dir(path), "if their test was renamed, rename the directory too"))
 		}
 	}
 	return notices

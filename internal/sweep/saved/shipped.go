@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/linked"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/artifact"
@@ -38,14 +37,14 @@ func CheckShipped(t artifact.Test) error {
 	return nil
 }
 
-// MissingTestdata returns a notice if the package had a testdata directory when the binary was built,
+// CheckTestdata returns an error if the package had a testdata directory when the binary was built,
 // and has none here. Tests that loop over its files, such as fuzz targets, pass without them.
-func MissingTestdata() notice.List {
+func CheckTestdata() error {
 	if _, existed := built(rerun.Testdata); !existed {
 		return nil
 	}
 	if _, err := os.Stat(rerun.Testdata); err == nil {
 		return nil
 	}
-	return notice.List{notice.NoTestdata.With(testbin.Package(), testbin.Dir, shipAdvice)}
+	return fmt.Errorf("%s: expected the directory testdata, as when this binary was built, found none under %s; %s", testbin.Package(), testbin.Dir, shipAdvice)
 }

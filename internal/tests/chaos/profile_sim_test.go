@@ -148,5 +148,5 @@ func TestSelectedProfileMeasuresNoRate(t *testing.T) {
 
 	const fixed = "idle hosts"
 	child.RunIn(t, dir, fixed, nil, "-dst.seeds=kept").Passes(t).HasNot(t, "[profile-ruled-out]")
-	child.RunIn(t, dir, fixed, nil, "-dst.verify", "-dst.profile=fault-free").Passes(t).Says(t, "[verify-with-profile]").HasNot(t, "confidence")
+	child.RunIn(t, dir, fixed, nil, "-dst.verify", "-dst.profile=fault-free").Passes(t).Says(t, "had the profile fault-free [verify-skipped]").HasNot(t, "confidence")
 }

@@ -310,10 +310,6 @@ func TestWrongQuestionInHandler(t *testing.T) {
 	}
 }
 
-func TestAvoidUnknownFault(t *testing.T) {
-	child.RunIn(t, t.TempDir(), "overload", nil, "-dst.seed=1", "-dst.avoid=custom overlord").Says(t, "avoids-nothing")
-}
-
 func TestAmazonEndpoints(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		sims3.Start(w, "s3.amazonaws.com", sims3.Options{Buckets: []string{"data"}, TLS: true})

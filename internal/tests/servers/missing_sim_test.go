@@ -42,7 +42,7 @@ func init() {
 	}
 }
 
-// What the machine lacks is neither a regression case nor, silently, the bug that a test expects.
+// What the machine lacks is neither a regression case nor the bug that a test expects.
 func TestMissing(t *testing.T) {
 	for _, c := range missing {
 		t.Run(c.name, func(t *testing.T) {
@@ -54,7 +54,7 @@ func TestMissing(t *testing.T) {
 			if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
 				t.Errorf("got %v, %v, want no saved failure", files, err)
 			}
-			child.RunEnv(t, "expected "+c.name, []string{"DST_NOTICE_FILE="}).Passes(t).Says(t, "did not find a bug", c.want)
+			child.RunIn(t, dir, "expected "+c.name, nil).Has(t, c.want)
 		})
 	}
 }

@@ -62,7 +62,7 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 		matches(t, r, `seed 1 failed.*the new bug`)
 		p.run("FIRST="+c[0]).Passes(t).Says(t, "2 had a known failure").HasNot(t, "not checked")
 	}
-	p.run("FIRST=Failf", "THEN=unreached").Passes(t).Says(t, "a scenario's fault did not happen")
+	p.run("FIRST=Failf", "THEN=unreached").Passes(t).Says(t, "2 had a known failure")
 }
 
 func TestAlwaysStaysInForceAfterKnownFailure(t *testing.T) {

@@ -199,7 +199,7 @@ func TestFilesBesideSavedFailures(t *testing.T) {
 	}
 	p.run("FIXED=1").Passes(t).HasNot(t, "testdata")
 	p.write(saved14+".txt", p.read(saved14))
-	p.run("FIXED=1").Passes(t).Says(t, saved14+".txt did not run")
+	p.run("FIXED=1").Passes(t).Says(t, saved14+".txt; name the file after its seed")
 }
 
 // While another bug fails every run, a regression case can be minimized to nothing.
