@@ -53,7 +53,7 @@ func TestMarks(t *testing.T) {
 		case 3:
 			r.Faults.Add("crash", 0, 1)
 		case 4:
-			r.Notices.Add(notice.LateError.With())
+			r.Notices.Add(notice.ExitOnBadDisk.With(notice.Host("a")))
 		}
 		if random.IntN(4) > 0 { // or a worker has run it
 			s.Start(report.Run{Seed: seed})

@@ -7,10 +7,10 @@ import (
 
 func TestHostsAreMerged(t *testing.T) {
 	var tallies Tallies
-	tallies.AddSeed(3, List{StopOnBadDisk.With(Host("a")), StopOnBadDisk.With(Host("b")), CrashLoop.With(Host("a"))})
-	tallies.AddSeed(7, List{StopOnBadDisk.With(Host("c")).Detailed("EIO\nin the log"), StopOnBadDisk.With(Host("a"))})
+	tallies.AddSeed(3, List{ExitOnBadDisk.With(Host("a")), ExitOnBadDisk.With(Host("b")), LeakNotRepeated.With(Host("a"), "the faults")})
+	tallies.AddSeed(7, List{ExitOnBadDisk.With(Host("c")).Detailed("EIO\nin the log"), ExitOnBadDisk.With(Host("a"))})
 
-	const want = "in 2 seeds, host a failed to stop after a fault of its disk, which does not fail the seed (-dst.seed=3) [stop-on-bad-disk]\n" +
+	const want = "in 2 seeds, host a kept stopping on damaged files or a failing disk, so its recovery was not checked (-dst.seed=3) [exit-on-bad-disk]\n" +
 		"likewise on b and c\n" +
 		"seed 7: EIO"
 	if len(tallies) != 2 || tallies[0].Text() != want {
@@ -20,7 +20,7 @@ func TestHostsAreMerged(t *testing.T) {
 
 func TestOtherDifferencesAreKept(t *testing.T) {
 	var tallies Tallies
-	tallies.AddSeed(1, List{StoppedServing.With(Host("a"), "main returned"), StoppedServing.With(Host("b"), "exit status 0")})
+	tallies.AddSeed(1, List{LeakNotRepeated.With(Host("a"), "the faults"), LeakNotRepeated.With(Host("b"), "the workload")})
 	if len(tallies) != 2 {
 		t.Errorf("got %d tallies, want 2", len(tallies))
 	}
@@ -29,7 +29,7 @@ func TestOtherDifferencesAreKept(t *testing.T) {
 func TestDetailsDifferInMoreThanNumbers(t *testing.T) {
 	var list List
 	for _, detail := range []string{"port 4001 is taken", "port 4002 is taken", "the disk is full"} {
-		list.Add(NodeRevived.With().Detailed(detail))
+		list.Add(ExitOnBadDisk.With(Host("a")).Detailed(detail))
 	}
 	if len(list) != 2 {
 		t.Errorf("got %v, want the first and the last", list)
@@ -42,15 +42,15 @@ func TestPolicy(t *testing.T) {
 		kind *Kind
 		want Action
 	}{
-		{"", LateError, Show},
-		{"late-error=fail", LateError, Fail},
-		{"late-error=fail", LateFailure, Show},
-		{"all=fail", LateError, Fail},
+		{"", LeakNotRepeated, Show},
+		{"leak-not-repeated=fail", LeakNotRepeated, Fail},
+		{"leak-not-repeated=fail", ExitOnBadDisk, Show},
+		{"all=fail", LeakNotRepeated, Fail},
 		{"all=fail", Shard, Show},
 		{"all=fail", NotSimulated, Show},
 		{"all=hide", Shard, Hide},
 		{"shard=fail", Shard, Fail},
-		{" late-error = show, all=fail,", LateError, Show},
+		{" leak-not-repeated = show, all=fail,", LeakNotRepeated, Show},
 	} {
 		p, err := ParsePolicy(tt.list)
 		if got := p.Action(tt.kind.ID); err != nil || got != tt.want {

@@ -7,5 +7,5 @@ var (
 	ExitOnBadDisk = define("exit-on-bad-disk", Doubt,
 		"%v kept stopping on damaged files or a failing disk, so its recovery was not checked")
 	LeakNotRepeated = define("leak-not-repeated", Doubt,
-		"NoLeaks did not check whether %s grow, since it could not repeat %s")
+		"NoLeaks did not check whether %v leaks, since it could not repeat %s")
 )

@@ -85,7 +85,7 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 	switch {
 	case h.ranOut(f):
 		terms.NoRepetitions = true
-		h.setAside.Add(notice.LeakNotRepeated.With("resources", "the workload within the run's limits").Detailed(f.Message))
+		h.setAside.Add(notice.LeakNotRepeated.With("any host", "the workload within the run's limits").Detailed(f.Message))
 	case h.run.Checks.UntimelyFaults && f.Kind == event.FailedCheck:
 		terms.CalmRepetitions = true
 	default:

@@ -104,8 +104,8 @@ func (l *leakCheck) skipGrowth(c leaks.Class) {
 		return
 	}
 	place := leaks.Leak{Class: c, Example: leaks.Typical(members)}.Place()
-	resources := fmt.Sprintf("the %vs of %s on host %s", c.Kind, place.Func(), c.Host)
-	l.w.Warn(notice.LeakNotRepeated.With(resources, "what has created them, such as a request of the body or a scripted disk fault"))
+	cause := fmt.Sprintf("what has created the %vs of %s, such as a request of the body or a scripted disk fault", c.Kind, place.Func())
+	l.w.Warn(notice.LeakNotRepeated.With(notice.Host(c.Host), cause))
 }
 
 // concludeOutage is called when no operation succeeds any more. A class that has grown until then has

@@ -119,7 +119,7 @@ func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
 	if r.engine != nil {
 		var err error
 		if engine, err = r.engine.Repeat(w.Chaos(), spared); err != nil {
-			w.Warn(notice.LeakNotRepeated.With("resources", "the faults of Chaos").Detailed(err.Error()))
+			w.Warn(notice.LeakNotRepeated.With("any host", "the faults of Chaos").Detailed(err.Error()))
 		} else {
 			w.SetChaos(engine)
 			w.Go(engine.Run)

@@ -38,7 +38,7 @@ func failure(line int, message string) event.Failure {
 func usualResult(seed uint64) *live.Result {
 	r := &live.Result{Run: report.Seed{Seed: seed, Verdict: report.Passed, Steps: 1000 - seed%7}}
 	r.Faults = trial.Faults{Kinds: map[string]int{"crashes": 1}, Families: point.Crashes, Total: 1}
-	r.Notices = notice.List{notice.OpenWithin.With()}
+	r.Notices = notice.List{notice.ExitOnBadDisk.With(notice.Host("a"))}
 	switch seed % 10 {
 	case 3:
 		r.Run.Failures = []event.Failure{failure(10, fmt.Sprintf("write %d was lost", seed))}

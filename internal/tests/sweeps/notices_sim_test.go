@@ -3,11 +3,13 @@
 package sweeps
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -19,18 +21,26 @@ import (
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
-func init() {
-	child.Tests["exiting hosts"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			for _, name := range []string{"a", "b", "c"} {
-				w.Host(name, func() error {
-					os.Exit(3)
-					return nil
-				})
+// holdFiles has the body open files on three hosts, for which NoLeaks gives a notice.
+func holdFiles(w *dst.World) {
+	hosts := []*dst.Host{w.Host("a"), w.Host("b"), w.Host("c")}
+	nothing := dst.Op{Name: "nothing", Do: func(context.Context, dst.Call) error { return nil }}
+	w.Host("client").Clients(dst.Workload{Checks: dst.NoLeaks, Until: time.Second}, nothing).Wait()
+	for _, h := range hosts {
+		h.Go(func() {
+			var files [10]*os.File
+			for i := range files {
+				files[i], _ = os.Open("/")
 			}
-			time.Sleep(time.Second)
+			time.Sleep(time.Hour)
+			runtime.KeepAlive(&files)
 		})
 	}
+	time.Sleep(time.Second)
+}
+
+func init() {
+	child.Tests["open files"] = func(t *testing.T) { dst.Run(t, holdFiles) }
 	// The host does without /sbin/ip, unless NEEDS_IP is set.
 	child.Tests["missing program"] = func(t *testing.T) {
 		needed := os.Getenv("NEEDS_IP") != ""
@@ -75,8 +85,7 @@ func init() {
 	child.Tests["needs fsck"] = probeThenNeed("/sbin/fsck")
 	child.Tests["expected with notice"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			go w.Eventually("it ends", time.Hour, func() error { return errors.New("not yet") })
-			time.Sleep(time.Second)
+			holdFiles(w)
 			if w.Seed() == 3 {
 				w.Failf("planted")
 			}
@@ -91,50 +100,50 @@ func TestHarmlessGapHidesNoOther(t *testing.T) {
 
 // The notices of a test with ExpectFailure may be effects of its bug, so they count only if named.
 func TestQuietNoticesCountIfNamed(t *testing.T) {
-	const id = "[open-eventually]"
+	const id = "[leak-not-repeated]"
 	child.Run(t, "expected with notice", "-dst.notices=all=fail").Passes(t).HasNot(t, id)
-	child.Run(t, "expected with notice", "-dst.notices=open-eventually=show").Passes(t).Says(t, id)
-	child.Run(t, "expected with notice", "-dst.notices=open-eventually=fail").Has(t, id).HasNot(t, "=fail -dst.seed")
+	child.Run(t, "expected with notice", "-dst.notices=leak-not-repeated=show").Passes(t).Says(t, id)
+	child.Run(t, "expected with notice", "-dst.notices=leak-not-repeated=fail").Has(t, id).HasNot(t, "=fail -dst.seed")
 	newProject(t, "missing program").run("-dst.seeds=60", "-dst.shrink=0", "-dst.notices=not-simulated=show").Has(t, "[not-simulated]")
 }
 
 func TestListsOfNoticesAddUp(t *testing.T) {
-	child.Run(t, "exiting hosts", "-dst.notices=all=fail", "-dst.notices=shard=hide").Has(t, " -dst.notices=exit-stayed-down=fail -dst.seed=1")
+	child.Run(t, "open files", "-dst.notices=all=fail", "-dst.notices=shard=hide").Has(t, " -dst.notices=leak-not-repeated=fail -dst.seed=1")
 	env := []string{"DST_NOTICES=all=fail"}
-	child.RunEnv(t, "exiting hosts", env, "-dst.notices=shard=hide").Has(t, "[exit-stayed-down]")
-	child.RunEnv(t, "exiting hosts", env, "-dst.notices=all=show").Passes(t)
+	child.RunEnv(t, "open files", env, "-dst.notices=shard=hide").Has(t, "[leak-not-repeated]")
+	child.RunEnv(t, "open files", env, "-dst.notices=all=show").Passes(t)
 }
 
 func TestNoticeForSeveralHostsIsPrintedOnce(t *testing.T) {
-	r := child.Run(t, "exiting hosts").Passes(t).Says(t, "in 5 seeds, main of host ", "[exit-stayed-down]", "likewise on ")
-	if n := strings.Count(r.Out, "stayed down"); n != 1 {
+	r := child.Run(t, "open files").Passes(t).Says(t, "in 5 seeds, NoLeaks did not check whether host ", "[leak-not-repeated]", "likewise on ")
+	if n := strings.Count(r.Out, "could not repeat"); n != 1 {
 		t.Errorf("the notice is printed %d times:\n%s", n, r.Out)
 	}
 }
 
 func TestNoticesCanFailOrBeHidden(t *testing.T) {
-	const message = "and stayed down"
-	child.Run(t, "exiting hosts", "-dst.notices=exit-stayed-down=hide").Passes(t).HasNot(t, message)
-	child.Run(t, "exiting hosts", "-dst.notices=exit-stayed-down=fail").Has(t, "-dst.notices makes this a failure", message)
-	child.RunEnv(t, "exiting hosts", []string{"DST_NOTICES=all=fail"}).Has(t, message)
-	child.Run(t, "exiting hosts", "-dst.notices=late-error=fail").Passes(t).Says(t, message)
-	child.Run(t, "exiting hosts", "-dst.notices=exits=fail").Has(t, `found "exits"`, "dst help notices")
+	const message = "could not repeat"
+	child.Run(t, "open files", "-dst.notices=leak-not-repeated=hide").Passes(t).HasNot(t, message)
+	child.Run(t, "open files", "-dst.notices=leak-not-repeated=fail").Has(t, "-dst.notices makes this a failure", message)
+	child.RunEnv(t, "open files", []string{"DST_NOTICES=all=fail"}).Has(t, message)
+	child.Run(t, "open files", "-dst.notices=exit-on-bad-disk=fail").Passes(t).Says(t, message)
+	child.Run(t, "open files", "-dst.notices=exits=fail").Has(t, `found "exits"`, "dst help notices")
 
 	const moved = "seeds start at 9"
-	child.Run(t, "exiting hosts", "-dst.from=9", "-dst.notices=all=fail,exit-stayed-down=hide").Passes(t).Says(t, moved)
-	child.Run(t, "exiting hosts", "-dst.from=9", "-dst.notices=seeds-moved=fail").Has(t, moved)
+	child.Run(t, "open files", "-dst.from=9", "-dst.notices=all=fail,leak-not-repeated=hide").Passes(t).Says(t, moved)
+	child.Run(t, "open files", "-dst.from=9", "-dst.notices=seeds-moved=fail").Has(t, moved)
 }
 
 func TestResultsHaveNotices(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "results.json")
-	child.Run(t, "exiting hosts", "-dst.seeds=40", "-dst.workers=2", "-dst.notices=all=hide", "-dst.json="+path).Passes(t)
+	child.Run(t, "open files", "-dst.seeds=40", "-dst.workers=2", "-dst.notices=all=hide", "-dst.json="+path).Passes(t)
 	var sweep *report.Sweep
 	for line := range strings.Lines(child.ReadFile(t, path)) {
 		var e report.Entry
 		if err := json.Unmarshal([]byte(line), &e); err != nil {
 			t.Fatal(err)
 		}
-		if e.Ended != nil && !slices.Equal(e.Ended.Notices, []notice.ID{"exit-stayed-down"}) {
+		if e.Ended != nil && !slices.Equal(e.Ended.Notices, []notice.ID{"leak-not-repeated"}) {
 			t.Errorf("seed %d has the notices %v", e.Ended.Seed, e.Ended.Notices)
 		}
 		sweep = e.Sweep
@@ -142,8 +151,8 @@ func TestResultsHaveNotices(t *testing.T) {
 	if sweep == nil || len(sweep.Notices) != 1 {
 		t.Fatalf("expected a sweep with one notice, found %+v", sweep)
 	}
-	if n := sweep.Notices[0]; n.ID != "exit-stayed-down" || n.Seeds != 40 || n.Seed != 1 || len(n.Hosts) != 3 {
-		t.Errorf("got the notice %+v, want exit-stayed-down in 40 seeds and on 3 hosts", n)
+	if n := sweep.Notices[0]; n.ID != "leak-not-repeated" || n.Seeds != 40 || n.Seed != 1 || len(n.Hosts) != 3 {
+		t.Errorf("got the notice %+v, want leak-not-repeated in 40 seeds and on 3 hosts", n)
 	}
 }
 
