@@ -109,8 +109,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	if how.Stalls.Set {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
-	livelock.Limit(w.sw, c.resources, how.Watch)
-	hook.Of(w.net).Speedup = how.Watch.Speedup
+	livelock.Watch(watched{w}, w.net, c.resources, how.Watch, &w.out)
 	if c.antithesis {
 		w.assertions.start()
 	}
@@ -140,23 +139,18 @@ func (w *World) main(body func(*World)) {
 	sched.Leave()
 	w.sw.Settle(settleSteps)
 	w.checks.awaitStarts()
-	sched.Enter()
-	defer sched.Leave()
-	livelock.NoticeSpin(&w.out)
 }
 
 // conclude adds what is known only after the run, which ended with err.
 func (w *World) conclude(err error) {
 	excess := hook.Of(w.sw).ExcessOf(err)
 	w.out.Livelock = excess.Steps
-	w.out.Busy = excess.Pace
-	w.out.Hurried = w.out.Hurried || excess.Pace && w.request.Patience > 0
+	w.out.Busy = excess.Watched
+	w.out.Hurried = w.out.Hurried || excess.Watched && w.request.Patience > 0
 	if _, spins := errors.AsType[*sched.SpinError](err); spins && w.request.SpinLimit > 0 {
 		w.out.Hurried = true
 	}
-	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
-	w.out.LastPace = excess.Last
-	livelock.NoteRally(&w.out, w.net, w.config.resources)
+	livelock.Conclude(w.net, &w.out)
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
 	w.panics.Conclude(err)
 	if w.config.antithesis {

@@ -238,3 +238,22 @@ func (o *operation) HeldUp() bool      { return o.host.w.waits.heldUp(o.delegate
 func (o *operation) AwaitsOpen() bool  { return o.host.w.waits.awaitsOpen(o.goroutine) }
 func (o *operation) Wait(why string)   { o.pending.park(why) }
 func (o *operation) Abandon()          { o.pending.finish() }
+
+// watched implements the Test of package livelock.
+type watched struct{ w *World }
+
+func (t watched) IsScripted(host string) bool {
+	h := t.w.hosts.lookup(host)
+	return h != nil && slices.ContainsFunc(h.current.tasks, func(job *task) bool { return job.scripted })
+}
+
+func (t watched) PauseScript() {
+	t.w.body.Pause()
+	for _, h := range t.w.hosts {
+		if t.IsScripted(h.name) && h.m.Process() != nil {
+			h.m.Pause()
+		}
+	}
+}
+
+func (t watched) Stop() { t.w.sw.Stop(errStopped) }

@@ -159,6 +159,7 @@ func (w *World) Settle(n uint64) {
 	for end := w.rt.steps + n; w.rt.runnable > 0 && w.rt.steps < end; {
 		runtime.Gosched() // a Point may leave the turn here, whoever else could run
 	}
+	w.awaitRest()
 }
 
 // runDue does the engine's work on the calling goroutine: it runs what is due. To pass the

@@ -41,15 +41,13 @@ type (
 		Deadlocked func(*World) bool // set by the world: see World.deadlocked
 
 		// The world sets these for livelocks: see pace.go.
-		LimitPace func(*World, hook.Pace)
+		LimitRush func(w *World, steps uint64)
+		StopAt    func(w *World, step uint64)
+		Rush      func(*World) hook.Rush
+		SpeedUp   func(w *World, factor int64) // shortens steps, computation and the briefest pauses
 		Throttle  func(w *World, bound hook.Pace, from uint64)
-		PauseAt   func(w *World, step uint64, d time.Duration)
-		PeakPace  func(*World) uint64
 		Unpriced  func(*World) bool // a loop has timed assembly or C again and again, at no cost
-		Spinning  func(*World) []hook.Sample
 		ExcessOf  func(error) hook.Excess
-		Stretch   func(w *World, from uint64)   // lengthens pauses from a step on
-		Stretched func(w *World, d int64) int64 // returns how long a pause lasts
 
 		Deadline  time.Time     // if not zero, the real time that ends the run; set before it
 		SpinLimit time.Duration // if not 0, it replaces spinLimit; likewise

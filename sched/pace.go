@@ -3,6 +3,7 @@ package sched
 import (
 	"cmp"
 	"errors"
+	"runtime"
 	"slices"
 	"time"
 
@@ -10,78 +11,129 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
-// A pacer counts a world's steps in windows of virtual time. It enforces the pace and the limit on
-// steps through rt.maxSteps, so a run that stays within both is not changed.
+// A rest ends a [hook.Rush]. It is either of these.
+const (
+	restTime   = 100 * time.Microsecond // for which no goroutine runs or is stalled
+	restWrites = 2000                   // that the hosts have made since the rush began
+)
+
+// A pacer enforces all bounds on a world's steps through rt.maxSteps, so a run that stays within them
+// is not changed.
 type pacer struct {
-	bound     hook.Pace // whose excess ends the run
-	throttled bool      // its excess only ends the window early, as under a CPU quota
-	from      uint64    // the step before which it does not apply
+	rushBegan  int64  // of the current rush
+	rushFirst  uint64 // its first step
+	rushWrites int
+	rushLimit  uint64 // if not 0, a longer rush ends the run
 
-	pause time.Duration // if not 0, passes at once after the step from
+	lastStep uint64 // if not 0, the run ends after it
 
-	began int64  // of the current window
-	first uint64 // its first step
-	most  uint64 // steps in one of the earlier windows
+	quota       hook.Pace // whose excess ends the window early, as under a CPU quota
+	quotaFrom   uint64    // the step before which it does not apply
+	windowBegan int64
+	windowFirst uint64
 
-	overrun   *ResourceError // once the run is only going on for samples
-	sampledAt int64          // since when
-	traced    *Trace         // the run's own trace meanwhile
+	overrun *ResourceError // once the run is only going on for samples
+	traced  *Trace         // the run's own trace meanwhile
 }
 
 // sampledSteps is how many further steps show what keeps a run busy.
 const sampledSteps = 2000
 
-// limitPace makes the run end with a [ResourceError] if it exceeds a pace.
-func (w *World) limitPace(bound hook.Pace) {
-	w.pacer.bound = bound
-	w.beginWindow()
+// limitRush makes the run end with a [ResourceError] if a rush has more steps.
+func (w *World) limitRush(steps uint64) {
+	w.pacer.rushLimit = steps
+	w.setMaxSteps()
 }
 
-// throttle holds the run to a pace from a step on. A loop that only lets time pass then takes fewer
-// steps, while other work takes as many as before.
-func (w *World) throttle(bound hook.Pace, from uint64) {
-	w.pacer.throttled = true
-	w.pacer.from = from
-	w.limitPace(bound)
+// stopAt makes the run end with a [ResourceError] after a step.
+func (w *World) stopAt(step uint64) {
+	w.pacer.lastStep = step
+	w.setMaxSteps()
 }
 
-// pauseAt lets time pass after a step, as if the machine had been suspended.
-func (w *World) pauseAt(step uint64, d time.Duration) {
-	w.pacer.pause = d
-	w.pacer.from = step
-	w.beginWindow()
+// rush returns the current rush, or the one that has ended the run.
+func (w *World) rush() hook.Rush {
+	return hook.Rush{Start: time.Duration(w.pacer.rushBegan - Epoch), Steps: w.rt.steps - w.pacer.rushFirst}
 }
 
-// peakPace returns the most steps in one window so far.
-func (w *World) peakPace() uint64 { return max(w.pacer.most, w.rt.steps-w.pacer.first) }
-
-func (w *World) beginWindow() {
+func (w *World) beginRush(now int64) {
 	p := &w.pacer
-	p.most = w.peakPace()
-	p.began = w.rt.now
-	p.first = w.rt.steps
-	if p.overrun != nil {
+	if w.rt.steps > w.rt.maxSteps || p.overrun != nil {
 		return
 	}
-	w.rt.maxSteps = w.stepLimit()
-	if p.bound.Steps > 0 {
-		w.rt.maxSteps = min(w.rt.maxSteps, max(p.first, p.from)+p.bound.Steps)
-	}
-	if p.pause > 0 {
-		w.rt.maxSteps = min(w.rt.maxSteps, p.from)
+	p.rushBegan = now
+	p.rushFirst = w.rt.steps
+	p.rushWrites = 0
+	w.setMaxSteps()
+}
+
+// Wrote notes that a host has sent data or written to a file, which a loop that only burns time does
+// not. It is called in kernel context.
+func (w *World) Wrote() {
+	w.pacer.rushWrites++
+	if w.pacer.rushWrites >= restWrites {
+		w.beginRush(w.rt.now)
 	}
 }
 
-func (w *World) stepLimit() uint64 { return uint64(w.limits[limit.Steps]) } //nolint:gosec // it is positive
+// awaitRest lets a long rush go on until it ends, if rushes are limited. A loop without end then
+// reaches that limit or the watchdog's, although the test does not wait for it.
+//
+//go:norace
+func (w *World) awaitRest() {
+	const long = 100 * time.Millisecond
+	p := &w.pacer
+	began := p.rushBegan
+	if p.rushLimit == 0 || w.rt.now-began < int64(long) {
+		return
+	}
+	for w.rt.runnable > 0 && p.rushBegan == began {
+		runtime.Gosched()
+	}
+}
+
+// throttle holds the run to a pace from a step on.
+func (w *World) throttle(quota hook.Pace, from uint64) {
+	w.pacer.quota = quota
+	w.pacer.quotaFrom = from
+	w.beginWindow()
+}
+
+func (w *World) beginWindow() {
+	w.pacer.windowBegan = w.rt.now
+	w.pacer.windowFirst = w.rt.steps
+	w.setMaxSteps()
+}
 
 // keepPace begins another window if the current one is over. It is called whenever timers are due.
 func (w *World) keepPace() {
 	p := &w.pacer
-	isOver := p.bound.Steps > 0 && w.rt.now-p.began >= int64(p.bound.Window)
+	isOver := p.quota.Steps > 0 && w.rt.now-p.windowBegan >= int64(p.quota.Window)
 	if isOver && w.rt.steps <= w.rt.maxSteps {
 		w.beginWindow()
 	}
 }
+
+// setMaxSteps tells the runtime of the nearest bound.
+func (w *World) setMaxSteps() {
+	p := &w.pacer
+	if p.overrun != nil {
+		return
+	}
+	most := w.stepLimit()
+	if p.rushLimit > 0 {
+		most = min(most, p.rushFirst+p.rushLimit)
+	}
+	if p.lastStep > 0 {
+		most = min(most, p.lastStep)
+	}
+	if p.quota.Steps > 0 {
+		most = min(most, max(p.windowFirst, p.quotaFrom)+p.quota.Steps)
+	}
+	w.rt.maxSteps = most
+}
+
+func (w *World) stepLimit() uint64 { return uint64(w.limits[limit.Steps]) } //nolint:gosec // it is positive
 
 // checkSteps is called by the engine when the run is beyond rt.maxSteps. It returns nil if that goes on.
 func (w *World) checkSteps() *ResourceError {
@@ -90,17 +142,12 @@ func (w *World) checkSteps() *ResourceError {
 	switch {
 	case p.overrun != nil:
 		return p.overrun
-	case p.pause > 0 && !overLimit:
-		w.rt.now += int64(p.pause)
-		p.pause = 0
-		w.beginWindow()
-	case p.throttled && !overLimit:
-		w.rt.now = max(w.rt.now, p.began+int64(p.bound.Window))
+	case p.quota.Steps > 0 && !overLimit:
+		w.rt.now = max(w.rt.now, p.windowBegan+int64(p.quota.Window))
 		w.beginWindow()
 	default:
 		p.overrun = w.topUser(limit.Steps)
-		p.overrun.excess = &hook.Excess{Steps: true, Pace: !overLimit}
-		p.sampledAt = w.rt.now
+		p.overrun.excess = &hook.Excess{Steps: true, Watched: !overLimit}
 		p.traced = w.trace
 		w.Record()
 		w.rt.maxSteps = w.rt.steps + sampledSteps
@@ -116,7 +163,6 @@ func (w *World) endSamples() {
 	w.problem = w.pacer.overrun
 	t := w.trace
 	excess := w.pacer.overrun.excess
-	excess.Last = hook.Pace{Steps: sampledSteps, Window: time.Duration(w.rt.now - w.pacer.sampledAt)}
 	for _, s := range t.Steps {
 		if s.stack != 0 {
 			excess.Samples = append(excess.Samples, hook.Sample{Host: w.nameOf(s.Host), Stack: trimStack(t.stacks[s.stack][:])})

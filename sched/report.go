@@ -47,7 +47,7 @@ func (e *LimitError) Error() string {
 // scheduling point.
 type SpinError struct {
 	Host  string
-	After time.Duration // real time
+	After time.Duration // CPU time
 	Stack string
 
 	Program string // the installed program that spins, if it is not Go code
@@ -71,7 +71,7 @@ func (e *SpinError) Error() string {
 	if e.unpriced {
 		advice = ", after timing assembly or C whose duration dst cannot estimate (if it calibrates that, give it fixed parameters)"
 	}
-	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time%s%s, at\n%s", hostName(e.Host), e.After, memory, advice, e.Stack)
+	return fmt.Sprintf("host %s spins: no scheduling point for %v of CPU time%s%s, at\n%s", hostName(e.Host), e.After, memory, advice, e.Stack)
 }
 
 // An EscapeError reports that something reached into the world from outside, or

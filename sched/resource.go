@@ -46,8 +46,10 @@ func (e *ResourceError) Error() string {
 
 // LimitResources sets the limits of a world that has not begun; by default there are none.
 // The world enforces those on memory, goroutines and steps. See [Machine.Uses] for the others.
+// A limit on steps above dst's default also lets a goroutine compute for longer.
 func (w *World) LimitResources(s limit.Set) {
 	w.limits = s
+	w.watchdog.limit = spinLimitFor(s[limit.Steps])
 	w.rt.maxSteps, w.rt.maxLive = uint64(s[limit.Steps]), s[limit.Goroutines]+1 // and the engine
 	w.rt.maxObject = s[limit.Memory]
 	w.rt.checkMemory = w.checkGrowth

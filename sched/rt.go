@@ -41,7 +41,7 @@ type rtWorld struct {
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
 	drew      hook.DrawObserver
 	quirk     func(p *Process, quirk int) uint64
-	slowFrom  uint64   // if not 0, the step after which pauses last longer
+	speedup   int64    // if not 0, computation is this many times faster
 	looped    uint64   // steps made by loops that reach no scheduling point
 	unpriced  bool     // a series of measurements of assembly or C may be a calibration, and was free
 	maxObject int64    // if not 0, a larger allocation ends the run

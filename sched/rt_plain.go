@@ -65,7 +65,6 @@ func rtHeap(int64) (allocated, stacks int64)                   { return 0, 0 }
 func rtCollectStopped() int64                                  { return 0 }
 func rtSamples(w *rtWorld, buf []heapSample) int               { return 0 }
 func rtHolder(w *rtWorld, stack []uintptr) holder              { return holder{} }
-func rtStretched(w *rtWorld, d int64) int64                    { return d }
 
 func rtCopy(dst, src unsafe.Pointer, n uintptr) {
 	copy(unsafe.Slice((*byte)(dst), n), unsafe.Slice((*byte)(src), n))

@@ -75,7 +75,6 @@ func rtCollectStopped() (reachable int64)
 func rtCollectLazily()
 func rtSamples(w *rtWorld, buf []heapSample) int
 func rtHolder(w *rtWorld, stack []uintptr) holder
-func rtStretched(w *rtWorld, d int64) int64
 
 //go:noescape
 func rtCopy(dst, src unsafe.Pointer, n uintptr)

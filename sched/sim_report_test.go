@@ -13,7 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -157,6 +159,28 @@ func TestSpinForever(t *testing.T) {
 		t.Fatalf("got %v", err)
 	}
 	mentions(t, err, "host busy spins", "TestSpinForever")
+}
+
+func TestHigherLimitOnStepsAllowsLongerSteps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("computes for eleven seconds")
+	}
+	var done atomic.Bool
+	go func() {
+		for start := cpu.Own(); cpu.Own()-start < 11*time.Second; {
+			time.Sleep(100 * time.Millisecond)
+		}
+		done.Store(true)
+	}()
+	w := sched.New(1)
+	w.LimitResources(limit.Defaults().With(limit.Set{limit.Steps: -1}))
+	err := w.Run(func() {
+		for !done.Load() {
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 func TestShorterSpinLimit(t *testing.T) {

@@ -1,7 +1,6 @@
 package sched
 
 import (
-	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -51,37 +50,4 @@ func (w *World) sampleHolder() (holder, []uintptr) {
 	stack := make([]uintptr, 128)
 	h := rtHolder(w.rt, stack)
 	return h, trimStack(stack)
-}
-
-// A suspect is a goroutine whose burst is long, but not yet a spin.
-type suspect struct {
-	goid    uint64
-	samples []hook.Sample
-}
-
-// spinning returns the samples of a suspect that is still computing, or that was when its process
-// ended. It is called in kernel context.
-func (w *World) spinning() []hook.Sample {
-	for _, m := range w.machines {
-		for _, p := range m.processes {
-			if samples := p.spinning(); samples != nil {
-				return samples
-			}
-		}
-	}
-	return w.killedSpin
-}
-
-// spinning returns the samples of the suspect, if it is a goroutine of the process and still computing.
-func (p *Process) spinning() []hook.Sample {
-	s := p.m.w.watchdog.suspect.Load()
-	if s == nil {
-		return nil
-	}
-	computes := func(g goroutineInfo) bool { return g.goid == s.goid && g.reason == "runnable" }
-	infos := make([]goroutineInfo, p.rt.live+1)
-	if !slices.ContainsFunc(infos[:rtList(p.rt, infos)], computes) {
-		return nil
-	}
-	return s.samples
 }

@@ -20,6 +20,13 @@ const (
 	spinLimit = slowdown * 10 * time.Second
 )
 
+// spinLimitFor returns the spin limit of a world with a limit on steps. Raising that raises it in proportion.
+func spinLimitFor(steps int64) time.Duration {
+	const mostFactor = 1_000_000 // months, and no overflow
+	factor := float64(steps) / float64(limit.Defaults()[limit.Steps])
+	return time.Duration(float64(spinLimit) * min(max(factor, 1), mostFactor))
+}
+
 // watchTick is how often the watchdog looks. A program can allocate gigabytes in a second.
 const watchTick = 25 * time.Millisecond
 
@@ -29,10 +36,10 @@ const watchTick = 25 * time.Millisecond
 func (w *World) Slow() string {
 	watchdogs.Lock()
 	defer watchdogs.Unlock()
-	if w.watchdog.longest < spinLimit/5 {
+	if w.watchdog.longest <= w.watchdog.limit/5 {
 		return ""
 	}
-	return fmt.Sprintf("a step took %v of CPU time, and is stopped after %v", w.watchdog.longest.Round(spinTick), spinLimit)
+	return fmt.Sprintf("a step took %v of CPU time, and is stopped after %v", w.watchdog.longest.Round(spinTick), w.watchdog.limit)
 }
 
 // A watchdog looks at one world from outside. The lock of watchdogs protects its fields, but
@@ -44,8 +51,6 @@ type watchdog struct {
 	stuck  time.Duration // at that step
 	spins  spinMeter
 	err    atomic.Pointer[SpinError]
-
-	suspect atomic.Pointer[suspect] // or nil; the engine reads this too
 
 	longest  time.Duration // that a step or a burst took
 	deadline time.Time     // of the run, or zero
@@ -75,7 +80,7 @@ func (d *watchdog) start(w *World) {
 	watchdogs.worlds[w] = true
 	d.memory = newMemoryGauge()
 	d.deadline = hook.Of(w).Deadline
-	d.limit = cmp.Or(slowdown*hook.Of(w).SpinLimit, spinLimit)
+	d.limit = cmp.Or(slowdown*hook.Of(w).SpinLimit, d.limit)
 	if watchdogs.stop == nil {
 		watchdogs.stop = make(chan bool)
 		// The ticker is made here: what package time initialises on first use must
@@ -185,14 +190,10 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 	}
 	d.longest = max(d.longest, stuck)
 	if stuck < d.limit/20 {
-		if s := d.suspect.Load(); s != nil && s.goid == h.goid {
-			d.suspect.Store(nil)
-		}
 		return
 	}
 	if sampled, stack := w.sampleHolder(); sampled == h {
 		b.samples = append(b.samples, hook.Sample{Stack: stack})
-		d.suspect.Store(&suspect{h.goid, b.samples})
 	}
 	if stuck < d.limit {
 		return

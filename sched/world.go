@@ -54,8 +54,6 @@ type World struct {
 	watchdog  watchdog
 	notes     bool // NoteUses was called
 
-	killedSpin []hook.Sample // of a goroutine that was computing when its process ended, or nil
-
 	interrupt atomic.Pointer[error]
 
 	limits limit.Set
@@ -79,6 +77,8 @@ func New(seed uint64) *World {
 	w.rt = rtNewWorld(NewStream(seed, "sched").state)
 	w.rt.quirk = runtimeQuirk
 	w.LimitResources(limit.None())
+	w.watchdog.limit = spinLimit
+	w.beginRush(Epoch)
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall
 	hook.Of(w).Timeouts, hook.Of(w).Inspector = (*Machine).timeouts, new(inspector)
@@ -87,15 +87,13 @@ func New(seed uint64) *World {
 	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
 	hook.Of(w).UseFormerNumbers = func() { w.rt.formerNumbers = true }
 	hook.Of(w).WorkFrom = rtWorkFrom
-	hook.Of(w).LimitPace = (*World).limitPace
+	hook.Of(w).LimitRush = (*World).limitRush
+	hook.Of(w).StopAt = (*World).stopAt
+	hook.Of(w).Rush = (*World).rush
+	hook.Of(w).SpeedUp = func(w *World, factor int64) { w.rt.speedup = factor }
 	hook.Of(w).Throttle = (*World).throttle
-	hook.Of(w).PauseAt = (*World).pauseAt
-	hook.Of(w).PeakPace = (*World).peakPace
 	hook.Of(w).Unpriced = func(w *World) bool { return w.rt.unpriced }
-	hook.Of(w).Spinning = (*World).spinning
 	hook.Of(w).ExcessOf = excessOf
-	hook.Of(w).Stretch = func(w *World, from uint64) { w.rt.slowFrom = from }
-	hook.Of(w).Stretched = func(w *World, d int64) int64 { return rtStretched(w.rt, d) }
 	hook.Of(w).WatchLines = (*World).watchLines
 	hook.Of(w).HoldCaller = (*World).holdCaller
 	hook.Of(w).ObserveAccesses = (*World).observeAccesses
@@ -299,6 +297,9 @@ func (w *World) jump(t int64) {
 	w.reach(t)
 	for _, f := range w.beforeJump {
 		f(t)
+	}
+	if t-w.rt.now >= int64(restTime) && len(w.stalls.active) == 0 {
+		w.beginRush(t)
 	}
 	w.rt.now = max(w.rt.now, t)
 }

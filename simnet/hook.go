@@ -33,9 +33,12 @@ type hooks struct {
 	Breaker  func(*Connection) (rule string, client, server bool) // see [Connection.breaker]
 	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
 	GiveUp   func(horizon time.Duration)                          // see [Network.giveUp]
-	Rally    func() hook.Rally                                    // see [Network.topRally]
 
-	Speedup hook.Speedup
+	// These serve the search for retries: see rally.go.
+	Rally      hook.Rally               // the longest so far, or zero
+	RoundTrips func(a, b string) uint64 // set by the network: of two hosts, since the world began
+	Scripted   func(host string) bool   // whether the test's own code runs on a host; or nil
+	Instant    bool                     // links neither delay nor lose packets
 
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)
@@ -86,7 +89,7 @@ func (n *Network) setHooks() {
 	own.ResetClient, own.Broken, own.Retrying, own.GiveUp = (*Connection).resetClient, (*TCP).broken, n.retrying, n.giveUp
 	own.Breaker = (*Connection).breaker
 	own.SetZoneLink = n.setZoneLink
-	own.Rally = n.topRally
+	own.RoundTrips = n.roundTrips
 	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {

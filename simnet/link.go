@@ -166,8 +166,8 @@ type path struct {
 
 	heldFirst, heldLast *Datagram // in order of arrival
 
-	c     Counters
-	rally *rally // nil until noteRally
+	c        Counters
+	exchange *exchange // nil until noteRally
 }
 
 // refresh computes clear, instant and plain, which are looked at for each packet, from what
@@ -228,18 +228,20 @@ func (p *path) transmit(d *Datagram) {
 		p.drop(&p.c.Cut, CutOff, d)
 		return
 	}
+	p.noteRally(d)
 	if p.plain && !n.mayRepeat() && d.detour == nil {
 		p.schedule(d, 0, false)
 		return
-	}
-	if !p.instant {
-		p.noteRally(d)
 	}
 	var v outcome
 	if len(n.rules) > 0 && !d.answer {
 		if v = n.judge(p, d); v.gone {
 			return
 		}
+	}
+	if n.own().Instant {
+		p.schedule(d, 0, false)
+		return
 	}
 	l := &p.link
 	fragments, bytes := d.fragments(l.mtu())
@@ -321,9 +323,6 @@ func (p *path) travel(packet *Datagram, wait time.Duration, copy uint64) {
 	var d time.Duration
 	if l.Latency != nil {
 		d = draw(l.Latency, p.onCopy(sched.ChooseLatency, packet, copy))
-	}
-	if s := p.n.own().Speedup; s.From > 0 && p.n.w.Elapsed() >= s.From {
-		d /= time.Duration(s.Factor)
 	}
 	late := p.onCopy(sched.ChooseReorder, packet, copy).Chance(l.Reorder)
 	if late {

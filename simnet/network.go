@@ -92,8 +92,6 @@ type Network struct {
 	describers       map[uint16]func([]byte) string // by port
 	gen              uint64                         // changes when a route that a socket remembers may be wrong
 
-	rally hook.Rally // see topRally
-
 	dns *DNS // nil before it is first needed
 
 	etcHosts   []byte // what EtcHosts returns …

@@ -1,7 +1,6 @@
 package simnet
 
 import (
-	"bytes"
 	"cmp"
 	"time"
 
@@ -10,94 +9,96 @@ import (
 )
 
 // A retry without backoff waits for each response, so it makes too few steps to look like a livelock.
-// The network notes such exchanges, and package appeal tells retries from work.
+// The network notes the longest series of round trips, and package appeal finds out what it is.
 
 const (
-	rallyPackets    = 200                    // that a rally needs to count
-	rallyTime       = 200 * time.Millisecond // likewise
-	packetsPerPause = 50                     // at least
-	rallyPause      = time.Millisecond       // the shortest that counts as a backoff
+	rallyTrips    = 100                    // that a rally needs to count
+	rallyTime     = 200 * time.Millisecond // likewise
+	tripsPerPause = 12                     // at least
+	rallyPause    = time.Millisecond       // the shortest that counts as a backoff
 )
 
-// A rally is the state of the latest [hook.Rally] of two hosts. The paths in both directions share it.
+// An exchange follows the packets of two hosts. The paths in both directions share it.
+type exchange struct {
+	latest *path  // of a packet
+	back   *path  // the other one
+	turns  uint64 // how often the direction has changed
+	rally  rally
+}
+
+// A rally is the state of the latest [hook.Rally] of an exchange.
 type rally struct {
 	hook.Rally
-	pauses uint64        // during which no packet was on its way
-	idle   time.Duration // their sum
-	burst  int           // the packets since the last one
+	scripted bool          // the client runs the test's own code
+	pauses   uint64        // during which no packet was on its way
+	idle     time.Duration // their sum
+	burst    int           // the round trips since the last one
 }
 
 // isOver reports whether the pauses are more than the occasional stall or lost packet.
 func (r *rally) isOver(now time.Duration) bool {
-	return r.Packets == 0 || packetsPerPause*r.pauses > r.Packets || 2*r.idle > now-r.Start
+	return r.Client == "" || tripsPerPause*r.pauses > r.RoundTrips || 2*r.idle > now-r.Start
 }
 
-// noteRally is called for each packet that takes time to arrive.
+// noteRally is called for each packet that leaves a host.
 func (p *path) noteRally(d *Datagram) {
-	n := p.n
-	back := cmp.Or(p.to.pathTo(p.from), p)
-	if p.rally == nil {
-		p.rally = cmp.Or(back.rally, new(rally))
+	onlyAcknowledges := d.proto == protoTCP && len(d.Payload) == 0 && d.seg.flags&(flagSYN|flagRST) == 0
+	if onlyAcknowledges {
+		return
 	}
-	r := p.rally
-	now := n.w.Elapsed()
-	busyUntil := time.Duration(max(p.lastDue, back.lastDue) - sched.Epoch)
+	if p.exchange == nil {
+		back := cmp.Or(p.to.pathTo(p.from), p)
+		p.exchange = cmp.Or(back.exchange, &exchange{latest: p, back: back})
+	}
+	x := p.exchange
+	r := &x.rally
+	now := p.n.w.Elapsed()
+	busyUntil := time.Duration(max(x.latest.lastDue, x.back.lastDue) - sched.Epoch)
 	if pause := now - max(r.End, busyUntil); pause >= rallyPause {
 		r.pauses++
 		r.idle += pause
 		r.burst = 0
 	}
 	if r.isOver(now) {
-		*r = rally{Rally: hook.Rally{From: p.from.name, To: p.to.name, Start: now}}
+		*r = rally{Rally: hook.Rally{Client: p.from.name, Server: p.to.name, Start: now}}
 	}
 	r.End = now
-	r.Packets++
-	r.Bytes += uint64(len(d.Payload))
+	if x.latest == p {
+		return
+	}
+	x.latest, x.back = p, x.latest
+	x.turns++
+	if x.turns%2 == 0 {
+		r.addRoundTrip(p.n, d.connection())
+	}
+}
+
+// addRoundTrip counts a round trip on a connection, which is nil for UDP.
+func (r *rally) addRoundTrip(n *Network, c *Connection) {
+	own := n.own()
+	r.RoundTrips++
 	r.burst++
-	if isRefusal(d) {
-		r.Refusals++
+	if r.RoundTrips <= rallyTrips/2 && c != nil {
+		r.Client, r.Server = c.Client, c.Server
 	}
-	if r.Packets == rallyPackets/2 {
+	if r.RoundTrips == rallyTrips/2 {
+		r.At = r.End
 		r.Step = n.w.Steps()
+		r.scripted = own.Scripted != nil && own.Scripted(r.Client)
 	}
-
-	nearer := n.own().Speedup.From
-	counts := r.Packets >= rallyPackets && r.End-r.Start >= rallyTime
-	if nearer > 0 {
-		counts = r.Start == nearer
-	}
-	isTail := r.burst < packetsPerPause // heartbeats may follow it for a long time
-	if counts && !isTail && outranks(r.Rally, n.rally) {
-		n.rally = r.Rally
+	counts := r.RoundTrips >= rallyTrips && r.End-r.Start >= rallyTime && !r.scripted
+	isTail := r.burst < tripsPerPause // heartbeats may follow it for a long time
+	if counts && !isTail && r.RoundTrips > own.Rally.RoundTrips {
+		own.Rally = r.Rally
 	}
 }
 
-// isRefusal reports whether a packet is an ICMP error, a reset, or a response of HTTP/1 that asks for a retry.
-func isRefusal(d *Datagram) bool {
-	if d.proto != protoTCP {
-		return d.proto == protoICMP
-	}
-	status, isHTTP := bytes.CutPrefix(d.Payload, []byte("HTTP/1.1 "))
-	isOverloaded := isHTTP && (bytes.HasPrefix(status, []byte("5")) || bytes.HasPrefix(status, []byte("429")))
-	return isOverloaded || d.seg.flags&flagRST != 0
-}
-
-func outranks(a, b hook.Rally) bool {
-	if a.Refused() != b.Refused() {
-		return a.Refused()
-	}
-	return a.Packets > b.Packets
-}
-
-// topRally returns the longest rally so far, preferring one of refusals. It is zero if there was none.
-func (n *Network) topRally() hook.Rally {
-	r := n.rally
-	if r.Packets == 0 {
-		return r
-	}
+// roundTrips returns how many round trips two hosts have made.
+func (n *Network) roundTrips(a, b string) uint64 {
 	for _, p := range n.paths {
-		r.Others += p.c.Sent
+		if p.from.name == a && p.to.name == b && p.exchange != nil {
+			return p.exchange.turns / 2
+		}
 	}
-	r.Others -= r.Packets
-	return r
+	return 0
 }

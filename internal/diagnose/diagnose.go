@@ -222,12 +222,6 @@ func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Ru
 // recordMinimized examines the run under the search's plan, with the full waits of its checks.
 func (q *inquiry) recordMinimized() error {
 	in := trial.Input{Plan: new(q.search.Plan()), Scenario: q.search.Scenario()}
-	if q.Failed.Livelock { // the experiments on a livelock are made only once, and take far longer if recorded
-		q.shown = q.Runs.Run(trial.Request{Input: in})
-		if !q.search.Fails(q.shown.Summary()) {
-			return NotReproduced(q.search.Options().Target.Key.Kind)
-		}
-	}
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true, Inputs: len(q.inputs.Keys) > 0}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {

@@ -7,7 +7,6 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -237,7 +236,6 @@ func (p *Process) after(d int64) int64 { return p.k.w.Now() + p.virtual(d) }
 // It rounds up: nobody must be woken before the clock of the host has come
 // there.
 func (p *Process) virtual(d int64) int64 {
-	d = hook.Of(p.k.w).Stretched(p.k.w, d)
 	if ppb := p.m.sm.Rate(); ppb != 0 && d > 0 {
 		return int64(math.Ceil(float64(d) * (1e9 / (1e9 + float64(ppb)))))
 	}

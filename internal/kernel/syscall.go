@@ -120,6 +120,7 @@ func (p *Process) Record(c *Call, result uintptr, errno syscall.Errno) {
 		result = ^uintptr(0)
 	}
 	p.m.account(c.Trap, int64(result))
+	p.noteWrite(c, int64(result))
 }
 
 // serve runs the handler of c.

@@ -30,3 +30,14 @@ func (m *Machine) account(trap uintptr, result int64) {
 		m.notStored = added - min(stored, most-most/16)
 	}
 }
+
+// noteWrite tells the world if a system call has sent data or written to a file. Printing does not
+// count, since a loop that only burns time often logs each iteration.
+func (p *Process) noteWrite(c *Call, result int64) {
+	if result <= 0 || !specOf(c.Trap).has(sendsBytes|sendsMessages) {
+		return
+	}
+	if f := p.lookup(c.Arg[0]); f != nil && f.kind != kindConsole {
+		p.k.w.Wrote()
+	}
+}

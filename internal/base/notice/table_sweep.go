@@ -30,8 +30,6 @@ var (
 		"%s\nlook for an endless loop, or raise -dst.time; rerun: %s -dst.seed=%d")
 	CostlySeed = define("costly-seed", Doubt,
 		"seed %d passed, but took %d steps, %d times the median; if that is not real work, look for a loop that hardly pauses (-dst.seed=%[1]d -v -dst.v=2 shows its log)")
-	BusyTest = define("busy-test", Doubt,
-		"an experiment showed that %s (DST_LIMITS=steps=off accepts this)")
 	WorkerLost = define("worker-lost", Doubt,
 		"a worker ended without a result for seed %d; repeating it in the test process")
 	FewerWorkers = define("fewer-workers", Doubt,

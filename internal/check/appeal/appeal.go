@@ -26,11 +26,7 @@ type appeal struct {
 // appeals is the table. The first appeal that objects to a run replaces it, and then all are heard
 // again. So each must change the input in a way that ends its own objection.
 var appeals = []appeal{
-	{"usual pace", usualPace},
-	{"short intervals", shortIntervals},
-	{"busy run", busyRun},
-	{"idle loop", idleLoop},
-	{"busy test", busyTest},
+	{"livelock", livelock},
 	{"unprovoked exit", unprovokedExit},
 	{"usual traffic", usualTraffic},
 	{"stop order", stopOrder},
@@ -38,7 +34,7 @@ var appeals = []appeal{
 	{"repetition by NoLeaks", repetitionByNoLeaks},
 	{"narrowed mix", narrowedMix},
 	{"usual error", usualError},
-	{"eager retry", eagerRetry},
+	{"retry", retry},
 	{"start time", startTime},
 }
 
@@ -49,12 +45,9 @@ type Runner func(seed uint64, r trial.Request) *trial.Outcome
 type Settler struct {
 	Control Runner     // for the runs that are only evidence
 	Mode    trial.Mode // of the test's ordinary runs
-	Seeds   uint64     // that the test runs by default
 	Tool    bool       // a tool such as dst hunt has supplied the test, and judges exits and loops itself
 
-	norm       *norm                 // nil until a run is suspected of a livelock
-	livelocks  map[controlKey]uint64 // see NoteLivelock
-	usualRally *hook.Rally           // nil until followsFaults needs it
+	usualRally *hook.Rally // nil until isUsualRally needs it
 
 	seed     uint64 // the latest; each rerun of its diagnosis needs the same control runs
 	controls map[controlKey]evidence
@@ -88,7 +81,6 @@ type hearing struct {
 	control func(seed uint64, in trial.Input) evidence
 
 	setAside notice.List // about the failures of the replaced runs
-	suspect  *suspect    // that the latest run repeats, or nil
 	extras   []extra
 
 	vary     func(o *trial.Outcome, attempts int) (start time.Duration, again bool) // or nil
@@ -149,9 +141,6 @@ func (h *hearing) conclude(r trial.Request, run Runner) *trial.Outcome {
 	if x := h.hearExtras(); x != nil && !h.out.Unsettled {
 		return x.adopt(r, run)
 	}
-	if h.run.Busy && h.suspect != nil {
-		h.NoteLivelock(h.run.seed, h.first, h.run.steps)
-	}
 	if !h.out.Failed() {
 		for _, n := range h.setAside {
 			h.out.Notices.Add(n)
@@ -184,10 +173,10 @@ func (h *hearing) consult(in trial.Input) evidence {
 	return run
 }
 
-// under returns the input for a replacement with other terms. It is watched for a livelock anew.
+// under returns the input for a replacement with other terms. It is searched for a retry anew.
 func (h *hearing) under(terms trial.Terms) *trial.Input {
-	h.suspect = nil
-	in := h.watched(h.in)
+	in := h.in
+	in.Watch.Retry = hook.Rally{}
 	in.Terms = terms
 	return &in
 }

@@ -43,61 +43,14 @@ var (
 	repeated = trial.CheckFacts{RepeatedAt: time.Second}
 	lastStop = trial.CheckFacts{FailedStop: &badStop, Stopped: []string{"b"}}
 
-	usual = hook.Pace{Steps: busySteps, Window: window}
-	busy  = evidence{
-		steps: 600_000, elapsed: 12 * time.Second,
-		Facts: trial.Facts{Busy: true, BusyLine: "a loop", PeakPace: busySteps, LastPace: hook.Pace{Steps: 100, Window: time.Millisecond}},
-	}
 	loud = evidence{
 		failed: true, failures: []event.Failure{stall},
 		Facts: trial.Facts{Traffic: hook.Traffic{Packets: 100}},
 	}
-	inFull = evidence{steps: 2_000_000, Facts: trial.Facts{BodySteps: 2_000_000}}
 )
 
 // examples has, for each appeal, a run that it acts on and a twin that it leaves alone.
 var examples = []example{{
-	appeal: "usual pace", name: "the first seeds are nearly as busy",
-	in: watchedAt(usual), run: busy, control: always(evidence{Facts: trial.Facts{PeakPace: 100_000}}),
-	want: new(watchedAt(hook.Pace{Steps: 2_000_000, Window: window})),
-}, {
-	appeal: "usual pace", name: "the first seeds are quiet",
-	in: watchedAt(usual), run: busy, control: always(evidence{}),
-}, {
-	appeal: "short intervals", name: "heartbeats",
-	in: watchedAt(usual), run: busy, control: periodic(evidence{Facts: trial.Facts{Busy: true}}),
-	want: new(watchedAt(hook.Pace{Steps: periodicFactor * busySteps, Window: window})),
-}, {
-	appeal: "short intervals", name: "retries after a fault",
-	in: watchedAt(usual), run: busy, control: periodic(evidence{}),
-}, {
-	appeal: "busy run", name: "stopped for its pace",
-	in: watchedAt(usual), run: busy, setup: func(h *hearing) { h.norm = new(norm) },
-	want: &trial.Input{Watch: trial.Watch{Steps: 5_000_000}},
-}, {
-	appeal: "busy run", name: "stopped again as a livelock",
-	in: watchedAt(usual), run: busy, setup: suspected,
-}, {
-	appeal: "busy run", name: "in a rerun without patience for experiments",
-	in: trial.Input{Watch: trial.Watch{Pace: usual}, Patience: time.Minute}, run: busy,
-}, {
-	appeal: "busy run", name: "a worker has made the experiments",
-	in: watchedAt(usual), run: busy, setup: func(h *hearing) { h.NoteLivelock(busy.seed, h.first, busy.steps) },
-}, {
-	appeal: "idle loop", name: "fewer steps in less time",
-	in: trial.Input{Watch: trial.Watch{Steps: 5_000_000}}, run: inFull, setup: suspected, control: bodySteps(1_000_000),
-	want: new(watchedAt(usual)),
-}, {
-	appeal: "idle loop", name: "work",
-	in: trial.Input{Watch: trial.Watch{Steps: 5_000_000}}, run: inFull, setup: suspected, control: bodySteps(2_000_000),
-}, {
-	appeal: "busy test", name: "fewer steps in less time",
-	run: inFull, setup: busyNorm, control: bodySteps(1_000_000),
-	notice: notice.BusyTest,
-}, {
-	appeal: "busy test", name: "work",
-	run: inFull, setup: busyNorm, control: bodySteps(2_000_000),
-}, {
 	appeal: "unprovoked exit", name: "also without faults",
 	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(exited(life.Exits{Unprovoked: []life.Exit{{}}})),
 	want: under(trial.Terms{Inexcusable: []life.Exit{{}}}),
@@ -178,17 +131,6 @@ var examples = []example{{
 	appeal: "usual error", name: "only after a fault",
 	run: checked(trial.CheckFacts{Lasting: lasting}, failing), control: always(checked(trial.CheckFacts{Complete: true})),
 }, {
-	appeal: "eager retry", name: "more packets in the same time",
-	run: rallied(1000, time.Second), control: always(rallied(2000, time.Second)),
-	notice: notice.BusyTest,
-}, {
-	appeal: "eager retry", name: "refusals that a stall would end at a higher speed",
-	run: rallied(1000, time.Second), control: ralliedAtTwiceTheSpeed,
-	notice: notice.BusyTest,
-}, {
-	appeal: "eager retry", name: "as many packets in less time",
-	run: rallied(1000, time.Second), control: always(rallied(1000, time.Second/2)),
-}, {
 	appeal: "start time", name: "a pass",
 	setup: variesStart,
 	want:  &trial.Input{Mode: trial.Mode{Start: time.Hour}},
@@ -205,23 +147,7 @@ func exited(exits life.Exits, failures ...event.Failure) evidence {
 	return evidence{Facts: trial.Facts{Exits: exits}, failures: failures, failed: len(failures) > 0}
 }
 
-// rallied returns a run in which a host has refused each request of a rally.
-func rallied(packets uint64, length time.Duration) evidence {
-	rally := hook.Rally{Start: time.Second, End: time.Second + length, Packets: packets, Refusals: packets / 2}
-	return evidence{Facts: trial.Facts{Rally: rally}}
-}
-
-// ralliedAtTwiceTheSpeed returns a rally that fills its second only if the latencies are halved.
-func ralliedAtTwiceTheSpeed(in trial.Input) evidence {
-	if in.Watch.Speedup.Factor == 2 {
-		return rallied(2000, time.Second)
-	}
-	return rallied(2000, time.Second/2)
-}
-
 func under(terms trial.Terms) *trial.Input { return &trial.Input{Terms: terms} }
-
-func watchedAt(pace hook.Pace) trial.Input { return trial.Input{Watch: trial.Watch{Pace: pace}} }
 
 func always(e evidence) func(trial.Input) evidence {
 	return func(trial.Input) evidence { return e }
@@ -236,26 +162,6 @@ func resumed(failures ...event.Failure) func(trial.Input) evidence {
 		return checked(trial.CheckFacts{}, stall)
 	}
 }
-
-func bodySteps(n uint64) func(trial.Input) evidence {
-	return always(evidence{Facts: trial.Facts{BodySteps: n}})
-}
-
-// periodic returns the control runs of a busy run that slows down with longer pauses.
-func periodic(faultFree evidence) func(trial.Input) evidence {
-	return func(in trial.Input) evidence {
-		switch {
-		case in.Terms.FaultFree:
-			return faultFree
-		case in.Watch.Stretch > 0:
-			return evidence{steps: busy.steps, elapsed: time.Hour}
-		}
-		return evidence{steps: in.Watch.Steps, elapsed: time.Second}
-	}
-}
-
-func suspected(h *hearing) { h.suspect = &suspect{busy, usual} }
-func busyNorm(h *hearing)  { h.norm = &norm{busy: &suspect{busy, usual}} }
 
 func variesStart(h *hearing) {
 	h.vary = func(*trial.Outcome, int) (time.Duration, bool) { return time.Hour, true }

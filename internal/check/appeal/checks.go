@@ -98,8 +98,7 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 
 // ranOut reports whether a failure says only that the run has used up its resources.
 func (h *hearing) ranOut(f *event.Failure) bool {
-	isLivelock := h.run.Livelock && h.suspect != nil
-	return f.Kind == event.Runaway && !isLivelock && !f.Key().IsSpin()
+	return f.Kind == event.Runaway && !h.run.Busy && !f.Key().IsSpin()
 }
 
 // narrowedMix restores all operations if the failure is due to the lack of some.

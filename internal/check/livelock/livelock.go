@@ -9,45 +9,13 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/sched"
-	"github.com/dstkit/dst/simnet"
 )
 
-// Limit applies the test's limits to a world, and the watch if the test leaves the steps to dst.
-func Limit(sw *sched.World, limits limit.Set, watch trial.Watch) {
-	limits = limit.None().With(limits)
-	if !leavesSteps(limits) {
-		watch = trial.Watch{}
-	}
-	if watch.Steps > 0 {
-		limits[limit.Steps] = min(limits[limit.Steps], int64(watch.Steps)) //nolint:gosec // a run's steps fit
-	}
-	sw.LimitResources(limits)
-	switch hooks := hook.Of(sw); {
-	case watch.Stretch > 0:
-		hooks.Stretch(sw, watch.Stretch)
-	case watch.Pause > 0:
-		hooks.PauseAt(sw, watch.Throttle, watch.Pause)
-	case watch.Throttle > 0:
-		hooks.Throttle(sw, watch.Pace, watch.Throttle)
-	case watch.Pace.Steps > 0:
-		hooks.LimitPace(sw, watch.Pace)
-	}
-}
-
-// NoteRally completes the facts of a run that has ended, if the test leaves the steps to dst.
-func NoteRally(out *trial.Outcome, net *simnet.Network, limits limit.Set) {
-	if leavesSteps(limits) {
-		out.Rally = hook.Of(net).Rally()
-	}
-}
-
-func leavesSteps(limits limit.Set) bool {
-	return limit.None().With(limits)[limit.Steps] == limit.Defaults()[limit.Steps]
-}
+// ownLimit names the settings with which a test accepts a loop.
+const ownLimit = limit.Variable + "=steps=off or dst.LimitResources(dst.Resources{Steps: -1})"
 
 // A busyLine is a line of the program at which a host has made steps.
 type busyLine struct {
@@ -109,16 +77,8 @@ func LocateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 	f.Place = f.Stack[0]
 	f.Former = f.Message
 	f.Message += fmt.Sprintf(" %s (%v)", f.Place.Func(), f.Place)
+	f.Message += "; if the computation is finite, allow it with " + ownLimit
 	return f
-}
-
-// NoticeSpin names a loop that the end of the body or of its process has saved from the watchdog. It is
-// called in kernel context.
-func NoticeSpin(out *trial.Outcome) {
-	sw := out.World
-	if loop := loopStack(hook.Of(sw).Spinning(sw)); len(loop) > 0 {
-		out.Notices.Add(notice.StillComputing.With().Detailed(fmt.Sprintf("in %s (%v)", loop[0].Func(), loop[0])))
-	}
 }
 
 // loopStack returns the stack of the loop in which a goroutine was sampled. The loop is in the
@@ -152,10 +112,14 @@ func loopStack(samples []hook.Sample) (loop []event.Frame) {
 	}
 }
 
-// LocateExcess completes the failure of a run that has exceeded a limit or the pace of its watch.
+// LocateExcess completes the failure of a run that has exceeded a limit, or that its watch has stopped.
 func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *trial.Outcome) event.Failure {
 	const shownLines = 4
 	lines := busyLines(excess.Samples)
+	retry := watch.Retry
+	if retry.Step > 0 {
+		lines = slices.DeleteFunc(lines, func(l busyLine) bool { return l.host != retry.Client })
+	}
 	if len(lines) > 0 {
 		f.Stack = lines[0].stack
 	}
@@ -164,13 +128,13 @@ func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *t
 		return f
 	}
 	f.Former = f.Message
-	const advice = ", far more than other seeds; look for a loop that hardly pauses; if it is intended, turn this rule off with " +
-		limit.Variable + "=steps=off, or with a limit in dst.LimitResources(dst.Resources{Steps: ...})"
 	switch {
-	case excess.Pace:
-		f.Message = fmt.Sprintf("the run made over %d steps in %v%s", watch.Pace.Steps, watch.Pace.Window, advice)
-	case watch.Steps > 0:
-		f.Message = fmt.Sprintf("the run made over %d steps%s", out.ResourceLimit(limit.Steps), advice)
+	case retry.Step > 0:
+		const format = "host %s retries without a pause or a bound (%d round trips to host %s in %s); add a backoff, or accept it with %s"
+		f.Message = fmt.Sprintf(format, retry.Client, retry.RoundTrips, retry.Server, text.Span(retry.End-retry.Start), ownLimit)
+	case excess.Watched:
+		const format = "the run made over %d steps without a pause, and a faster machine only makes more; make the loop block, or accept it with %s"
+		f.Message = fmt.Sprintf(format, watch.Rush, ownLimit)
 	}
 	if len(lines) == 0 {
 		f.Message = "livelock: " + f.Message

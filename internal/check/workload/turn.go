@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -57,21 +56,12 @@ func (c *Clients) runClient(client int) {
 		go func() {
 			if t.at >= busyUntil && c.chosen(t) {
 				c.count(c.perform(t))
-				busyUntil = c.freeAfter(t)
+				busyUntil = c.w.sw.Elapsed()
 			}
 			done <- struct{}{}
 		}()
 		<-done
 	}
-}
-
-// freeAfter returns from when a client takes turns again, at the end of one. That is at once, except in
-// the experiment that lengthens pauses. It has to slow down even a client that is never idle.
-func (c *Clients) freeAfter(t turn) time.Duration {
-	now := c.w.sw.Elapsed()
-	period := max(now-t.at, c.load.Interval)
-	stretched := hook.Of(c.w.sw).Stretched(c.w.sw, int64(period))
-	return now + time.Duration(stretched) - period
 }
 
 func (c *Clients) draw(from timetable, m mix, client, round int) turn {

@@ -102,16 +102,26 @@ func planKey(p *sched.Plan) uint64 {
 
 // A Watch looks for a livelock. It does not apply to a test that sets a limit on steps.
 type Watch struct {
-	Pace     hook.Pace     // whose excess stops the run, or zero
-	Throttle uint64        // if not 0, the run is instead held to Pace from this step on
-	Pause    time.Duration // if not 0, only this much time is lost, at that step
-	Stretch  uint64        // if not 0, sleeps and timers last longer from this step on
-	Steps    uint64        // if not 0, replaces the default limit
-	Speedup  hook.Speedup
+	Rush    uint64     // if not 0, a [hook.Rush] with more steps stops the run
+	Retry   hook.Rally // if not zero, the run is stopped at its Step
+	Speedup Speedup
 }
 
+// A Speedup is the experiment for a busy run. From some time on the machines are far faster, which
+// gives a loop the chance of more iterations, but does not add to any work.
+type Speedup struct {
+	From, Until time.Duration // since the world began; the run ends at the latter, or once the result is clear
+
+	// If these are set, the network becomes instant too, and the test's own code is paused.
+	Client, Server string
+	RoundTrips     uint64 // of the two hosts, that make the result clear
+}
+
+// SpeedupFactor is how many times faster the machines are during a [Speedup].
+const SpeedupFactor = 20
+
 // AltersTiming reports whether the watch changes how long things take.
-func (w Watch) AltersTiming() bool { return w.Throttle > 0 || w.Stretch > 0 || w.Speedup.From > 0 }
+func (w Watch) AltersTiming() bool { return w.Speedup != Speedup{} }
 
 // An Extent says how much of a run is needed.
 type Extent uint8

@@ -15,7 +15,7 @@ func TestKeyTellsRunsApart(t *testing.T) {
 		"plain":    {},
 		"mode":     {Mode: trial.Mode{Generation: 11}},
 		"extent":   {Extent: trial.ToFailure},
-		"watch":    {Watch: trial.Watch{Steps: 1}},
+		"watch":    {Watch: trial.Watch{Rush: 1}},
 		"plan":     {Plan: sched.Whole()},
 		"salt":     {Plan: &sched.Plan{Salt: 1}},
 		"keep":     {Plan: &sched.Plan{Keep: []sched.Decision{{Nth: 1}}}},

@@ -107,7 +107,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	h := &harness{session: se, inherited: se.test.Call > 0 && se.state.get().failed}
 	h.console = &console{session: se}
 	h.runner = &runner{session: se, console: h.console, sim: sim}
-	h.runner.appeals = appeal.Settler{Control: h.runner.control, Mode: opts.Mode, Seeds: opts.Seeds, Tool: opts.Tool != nil}
+	h.runner.appeals = appeal.Settler{Control: h.runner.control, Mode: opts.Mode, Tool: opts.Tool != nil}
 	h.reporter = &reporter{session: se, console: h.console}
 	h.regressions = &regressions{
 		session: se, console: h.console, runner: h.runner,

@@ -25,9 +25,6 @@ func (h *harness) nextSeed() {
 		h.cutOff = remote
 		return
 	}
-	if remote != nil && remote.Busy {
-		h.runner.appeals.NoteLivelock(seed, h.request(in), remote.Run.Steps)
-	}
 	if remote != nil && h.isOldNews(remote) {
 		h.end(remote)
 		before := h.state.get()

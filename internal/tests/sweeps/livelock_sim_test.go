@@ -58,6 +58,21 @@ func spinForASecond() error {
 	return nil
 }
 
+// readClosedFile logs an error that will never go away.
+func readClosedFile() error {
+	f, err := os.Create("/data")
+	if err != nil {
+		return err
+	}
+	_ = f.Close()
+	for {
+		if _, err := f.Read(nil); err != nil {
+			_, _ = os.Stderr.WriteString("!\n")
+		}
+		_ = work(50)
+	}
+}
+
 // oddSeed runs one main under seed 7, and a calm one under the others.
 func oddSeed(odd func() error) func(*dst.World) { return oddSeedFor(4*time.Second, odd) }
 
@@ -72,6 +87,20 @@ func oddSeedFor(d time.Duration, odd func() error) func(*dst.World) {
 	}
 }
 
+// servedBeside has a client on an instant network. It pauses only if the server has a loop instead.
+func servedBeside(loop bool) func(*dst.World) {
+	return func(w *dst.World) {
+		db := w.Host("db", func() error { return serveAfter(0) }).WaitTCP(7)
+		var pause time.Duration
+		if loop {
+			pause = 2 * time.Millisecond
+			db.Go(func() { _ = drain(true) })
+		}
+		w.Host("api", polling(map[byte]time.Duration{'y': pause}))
+		time.Sleep(2 * time.Second)
+	}
+}
+
 func init() {
 	busy := func() error { return retry(10 * time.Microsecond) }
 	child.Tests["livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(busy), dst.Seeds(20)) }
@@ -79,8 +108,11 @@ func init() {
 	child.Tests["constant-livelock"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			w.Host("a").Do(func() { _ = spinForASecond() })
-		}, dst.Seeds(5))
+		}, dst.Seeds(1))
 	}
+	child.Tests["livelock-beside-traffic"] = func(t *testing.T) { dst.Run(t, servedBeside(true), dst.Seeds(1)) }
+	child.Tests["only-traffic"] = func(t *testing.T) { dst.Run(t, servedBeside(false), dst.Seeds(2)) }
+	child.Tests["logging-livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(readClosedFile), dst.Seeds(7)) }
 	child.Tests["closed-select"] = func(t *testing.T) {
 		dst.Run(t, oddSeedFor(700*time.Millisecond, func() error { return drain(true) }), dst.Seeds(20))
 	}
@@ -156,10 +188,11 @@ func TestLivelockLetsTheSweepGoOn(t *testing.T) {
 	}
 	const line = "livelock: host a is busy in sweeps.retry (livelock_sim_test.go:18)"
 	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
-		child.Run(t, "livelock", workers).Has(t, "1 of 20 seeds failed", "seed 7 failed", line, "far more than other seeds")
+		child.Run(t, "livelock", workers).Has(t, "1 of 20 seeds failed", "seed 7 failed", line, "a faster machine only makes more")
 	}
 	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=100000"}).Has(t, "1 of 20 seeds failed", line, "steps limit of 100000")
 	child.Run(t, "passing-livelock").Has(t, "1 of 20 seeds failed", "livelock: host a is busy")
+	child.Run(t, "logging-livelock").Has(t, "1 of 7 seeds failed", "livelock: host a is busy")
 	child.Run(t, "livelock", "-dst.known=livelock").Passes(t).Says(t, "1 had a known failure")
 }
 
@@ -174,14 +207,14 @@ func TestLoopOnAClosedChannelIsALivelock(t *testing.T) {
 	child.Run(t, "closed-latch").Passes(t).Says(t, "seed 7 passed, but took")
 }
 
-func TestLivelockInMostSeedsGetsANotice(t *testing.T) {
+func TestLivelockInEverySeedFails(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs seeds up to their limit of steps")
 	}
-	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
-		child.Run(t, "constant-livelock", workers).Passes(t).Says(t, "host a is busy in sweeps.spinForASecond", "only to let time pass")
-	}
+	child.Run(t, "constant-livelock").Has(t, "livelock: host a is busy in sweeps.spinForASecond", "DST_LIMITS=steps=off")
+	child.Run(t, "livelock-beside-traffic").Has(t, "livelock: host db is busy in sweeps.drain")
+	child.Run(t, "only-traffic").Passes(t)
 	child.RunEnv(t, "constant-livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).HasNot(t, "is busy")
 }
 

@@ -37,7 +37,7 @@ func beat(interval time.Duration) error {
 }
 
 // denseLoad has a dense workload only under seed 7. An operation lasts for several rounds, in waits
-// that are too short for an experiment to lengthen, like those for a disk or a network.
+// that are so short that the world never rests.
 func denseLoad(w *dst.World) {
 	load := dst.Workload{Clients: 1, Interval: time.Second, Until: 10 * time.Second}
 	if w.Seed() == 7 {
@@ -109,7 +109,7 @@ func TestShortIntervalIsNoLivelock(t *testing.T) {
 	env := []string{"PAUSE=ticker"}
 	child.RunEnv(t, "long-heartbeats", env).Passes(t)
 	child.RunEnv(t, "livelock-after-heartbeats", env).Has(t, "livelock: host b is busy in sweeps.retry")
-	child.Run(t, "hasty-after-crash").Has(t, "livelock: host a is busy")
+	child.Run(t, "hasty-after-crash").Passes(t)
 }
 
 func TestDenseLoadIsNoLivelock(t *testing.T) {

@@ -20,7 +20,7 @@ const (
 )
 
 // afterCrashes runs a store that calls resume with the number of its earlier crashes. The first five
-// seeds have none, since they set the usual pace.
+// seeds have none.
 func afterCrashes(resume func(crashes int) error) func(*testing.T) {
 	main := func() error {
 		boots, _ := os.ReadFile("/boots") // it is missing at first
@@ -95,7 +95,7 @@ func init() {
 			case 3:
 				w.Failf("a write was lost")
 			}
-		}, dst.Seeds(1))
+		}, dst.Seeds(1), dst.LimitResources(dst.Resources{Steps: -1}))
 	}
 	child.Tests["work, then livelock"] = afterCrashes(func(crashes int) error {
 		end := time.Now().Add(time.Second)

@@ -12,10 +12,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/tests/child"
-	"github.com/dstkit/dst/sched"
 )
 
 // visitAll draws until it has seen three members, beside a ticker that shares its lock.
@@ -49,13 +47,12 @@ func every(n int, f func()) func() {
 	}
 }
 
-// hasSuspect reports whether the watchdog has noticed a long computation. How much virtual time that
-// takes depends on the machine.
-func hasSuspect() bool {
-	sched.Enter()
-	defer sched.Leave()
-	w := sched.Current()
-	return hook.Of(w).Spinning(w) != nil
+// compute takes about a nanosecond for each round.
+func compute(rounds int) (x uint64) {
+	for range rounds {
+		x = x*6364136223846793005 + x>>7 + 1
+	}
+	return x
 }
 
 func init() {
@@ -79,15 +76,16 @@ func init() {
 					select {}
 				}
 			}
-			h := w.Host("a", func() error { return visitAll(2, every(5000, rest)) })
-			for !hasSuspect() {
-				time.Sleep(100 * time.Millisecond)
-			}
-			if os.Getenv("CRASHES") != "" {
-				h.Crash()
-			}
+			w.Host("a", func() error { return visitAll(2, every(5000, rest)) })
+			time.Sleep(200 * time.Millisecond)
 			blocks.Store(os.Getenv("BLOCKS") != "")
-			time.Sleep(100 * time.Millisecond)
+		}, dst.Seeds(1))
+	}
+	child.Tests["long-computation"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a").Do(func() { compute(1e9) })
+			w.Host("b", func() error { compute(1e9); return idle() })
+			time.Sleep(time.Second)
 		}, dst.Seeds(1))
 	}
 	// Seed 7 computes for hours, in many short pieces.
@@ -131,8 +129,7 @@ func TestSpinThatOutlivesTheBody(t *testing.T) {
 	if testing.Short() {
 		t.Skip("computes for seconds")
 	}
-	const notice = "may loop without end"
-	child.Run(t, "brief-spin").Passes(t).Says(t, notice, "spin_sim_test.go:")
-	child.RunEnv(t, "brief-spin", []string{"CRASHES=1"}).Passes(t).Says(t, notice, "spin_sim_test.go:")
-	child.RunEnv(t, "brief-spin", []string{"BLOCKS=1"}).Passes(t).HasNot(t, notice)
+	child.Run(t, "brief-spin", "-dst.shrink=0").Has(t, "host a", "sweeps.visitAll (spin_sim_test.go:", "DST_LIMITS=steps=off")
+	child.RunEnv(t, "brief-spin", []string{"BLOCKS=1"}).Passes(t)
+	child.Run(t, "long-computation", "-dst.notices=all=fail").Passes(t)
 }

@@ -283,7 +283,7 @@ func TestLoopAfterBody(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for ten seconds of real time")
 	}
-	child.Run(t, "loops").Has(t, "host a spins: no scheduling point for 10s of real time", "sweep_sim_test.go")
+	child.Run(t, "loops").Has(t, "host a spins: no scheduling point for 10s of CPU time", "sweep_sim_test.go", "DST_LIMITS=steps=off")
 	child.Run(t, "late").Passes(t)
 }
 

@@ -1,0 +1,89 @@
+package livelock
+
+import (
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// A Test is the test whose run is watched. Its methods are called in kernel context.
+type Test interface {
+	// IsScripted reports whether a function that the test has passed to Host.Do or Host.Go is running on a host.
+	IsScripted(host string) bool
+
+	// PauseScript pauses those hosts, the body and the clients of its workloads.
+	PauseScript()
+
+	// Stop ends the run without a failure.
+	Stop()
+}
+
+// Watch applies the test's limits to the world of a run, and the watch if the test leaves the steps to dst.
+func Watch(test Test, net *simnet.Network, limits limit.Set, watch trial.Watch, out *trial.Outcome) {
+	sw := out.World
+	sw.LimitResources(limit.None().With(limits))
+	if !leavesSteps(sw) {
+		return
+	}
+	hook.Of(net).Scripted = test.IsScripted
+	hook.Of(sw).LimitRush(sw, watch.Rush)
+	hook.Of(sw).StopAt(sw, watch.Retry.Step)
+	if watch.AltersTiming() {
+		e := &experiment{Speedup: watch.Speedup, test: test, net: net, out: out}
+		sw.At(sched.Epoch+int64(e.From), e.begin)
+	}
+}
+
+// Conclude completes the facts of a run that has ended.
+func Conclude(net *simnet.Network, out *trial.Outcome) {
+	sw := out.World
+	if leavesSteps(sw) {
+		out.Rush = hook.Of(sw).Rush(sw)
+		out.Rally = hook.Of(net).Rally
+	}
+}
+
+func leavesSteps(sw *sched.World) bool {
+	return sw.ResourceLimit(limit.Steps) == limit.Defaults()[limit.Steps]
+}
+
+// An experiment carries out a [trial.Speedup].
+type experiment struct {
+	trial.Speedup
+	test Test
+	net  *simnet.Network
+	out  *trial.Outcome
+}
+
+func (e *experiment) begin() {
+	sw := e.out.World
+	hook.Of(sw).SpeedUp(sw, trial.SpeedupFactor)
+	if e.Client == "" {
+		start := hook.Of(sw).Rush(sw).Start
+		e.stopWhen(func() bool { return hook.Of(sw).Rush(sw).Start != start })
+		return
+	}
+
+	sw.EndStalls()
+	e.test.PauseScript()
+	net := hook.Of(e.net)
+	net.Instant = true
+	before := net.RoundTrips(e.Client, e.Server)
+	e.stopWhen(func() bool {
+		e.out.RoundTrips = net.RoundTrips(e.Client, e.Server) - before
+		return e.out.RoundTrips >= e.RoundTrips
+	})
+}
+
+// stopWhen ends the run soon after its result is clear, or when its time is up.
+func (e *experiment) stopWhen(isClear func() bool) {
+	const checks = 200
+	sw := e.out.World
+	if isClear() || sw.Elapsed() >= e.Until {
+		e.test.Stop()
+		return
+	}
+	sw.After((e.Until-e.From)/checks+1, func() { e.stopWhen(isClear) })
+}
