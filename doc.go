@@ -81,9 +81,9 @@
 //   - A program of [Main] or [Command] exits with a nonzero status, unless a fault excuses it; see
 //     [RestartPolicy].
 //   - The world deadlocks: every goroutine is blocked, and no timer or packet is pending.
-//   - The world livelocks: a loop, such as a retry without backoff, makes the seed far busier than
-//     seeds 1 to 5. [Seeds] below 5 turns off this check.
-//   - A goroutine computes for 10 seconds without blocking, even if the body does not wait for it.
+//   - The world livelocks: a loop only burns time, or a service retries after a fault without a pause
+//     or a bound. A limit on steps in [Resources] turns off this check.
+//   - A goroutine uses 10 seconds of CPU time without blocking, even if the body does not wait for it.
 //   - The run exceeds its [Limit] on virtual time, or a limit of [Resources].
 //   - A goroutine outside the world wakes a goroutine inside it.
 //   - The body, which belongs to no host, makes a network call.

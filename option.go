@@ -224,7 +224,10 @@ type Resources struct {
 
 	Memory     int64 // bytes of reachable memory, including files and packets; default 1.5 GiB
 	Goroutines int64 // alive at once; default 150,000
-	Steps      int64 // see [World.Steps]; default 100 million
+
+	// Steps bounds [World.Steps]; default 100 million. Any other value turns off the checks for livelocks
+	// and retries. A higher one extends the 10 seconds for which a goroutine may compute, in proportion.
+	Steps int64
 
 	// Limits on each host, over all of its boots.
 

@@ -12,7 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
-// A run is stopped when a goroutine computes without a scheduling point for spinLimit of
+// By default, a run is stopped when a goroutine computes without a scheduling point for spinLimit of
 // real time and of CPU time. Both have to pass: real time alone also passes in a debugger or
 // on a machine that was suspended, and CPU time alone also if others in this process use it.
 const (

@@ -86,11 +86,10 @@ func (p *Pool) Next(warn func(notice.Notice)) *Result {
 	p.dismiss(w)
 	p.ahead[at%size] = nil
 	if p.lost++; p.lost < maxLost {
-		seed, _ := p.sweep.Seeds.At(at)
-		warn(notice.WorkerLost.With(seed))
 		p.startAt(at + size)
 	} else if p.lost == maxLost {
-		warn(notice.FewerWorkers.With())
+		warn(notice.DoubtfulSetting.With("continuing with fewer workers, since they exit before running a seed; " +
+			"if two processes of this test cannot run at once, set -dst.workers=0"))
 	}
 	return nil
 }

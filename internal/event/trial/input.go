@@ -35,7 +35,7 @@ type Input struct {
 	// fault collects Outcome.Visits.
 	Paste *point.Script `json:",omitempty"`
 
-	// SpinLimit, if not 0, makes a goroutine count as spinning after less real time than usual.
+	// SpinLimit, if not 0, makes a goroutine count as spinning after less CPU time than usual.
 	SpinLimit time.Duration `json:",omitempty"`
 
 	Timeout time.Duration // if not 0, the real time after which the run is abandoned

@@ -120,7 +120,7 @@ func (co *console) shows(id notice.ID) bool { return co.set.Notices.Action(id) =
 // action returns what becomes of a tally. A hint goes with a failure, and a seed's notice in a test with
 // ExpectFailure may be an effect of its bug, so those count only if the user names them.
 func (co *console) action(t *notice.Tally) notice.Action {
-	mayBeEffect := co.opts.Expect != nil && t.Seeds > 0 && t.ID != notice.PacketsMissing.ID
+	mayBeEffect := co.opts.Expect != nil && t.Seeds > 0
 	if (t.ID.IsHint() || mayBeEffect) && !co.set.Notices.Names(t.ID) {
 		return notice.Hide
 	}

@@ -173,7 +173,7 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 		return r.checkpoint
 	}
 	if dg.set.Diagnose != "" {
-		dg.console.notice(notice.NotRepeated.With(x.Seed))
+		dg.console.notice(notice.NotRepeated.With(x.Seed, testbin.Code()))
 	}
 	for _, rep := range s.Reports {
 		if rep.Seed == x.Seed && !x.Later() {

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
@@ -57,7 +56,9 @@ func (dg *diagnoser) checkOpening() {
 	if len(rn.comparisons) == 0 {
 		where = rn.compareRuns(first.Seed, first.request)
 	}
-	rn.console.notice(notice.FirstRunDiffers.With(first.Seed, where))
+	rn.t.Logf("dst: seed %d ran differently at the end of the sweep, so rerun commands and saved failures may pass; "+
+		"if the body fills a cache of a package on first use, make that call once before dst.Run, or on a host; "+
+		"if it changes a variable of the test, reset that in the body\n%s", first.Seed, where)
 }
 
 // failsOnlyHere reports whether the seed of a report passes as the first run of a new process.

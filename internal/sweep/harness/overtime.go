@@ -69,7 +69,7 @@ func (h *harness) reportCutOff(r *sweep.Result) (stopped string) {
 		h.console.notice(n)
 		return ""
 	}
-	h.t.Logf("dst: %s", n.Message)
+	h.t.Logf("dst: %s\nlook for an endless loop, or raise -dst.time", n.Message)
 	testbin.FailRecorded(h.t)
 	return "after a seed was cut off"
 }

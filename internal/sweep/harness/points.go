@@ -3,7 +3,6 @@ package harness
 import (
 	"testing"
 
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/coverage"
@@ -13,9 +12,6 @@ import (
 func (h *harness) beginPoints() {
 	if h.collectsPoints() {
 		h.sweep.CollectPoints()
-	} else if h.set.Points && h.opts.Expect != nil {
-		// Such a sweep ends at its first failure, and shards do not divide its seeds.
-		h.console.noticeOnce(notice.PointsLeftOut.With())
 	}
 }
 

@@ -51,12 +51,9 @@ func (h *harness) diagnoseResults() {
 		h.t.Fatalf("dst: -dst.diagnose: %v", err)
 	}
 	if outcome == nil {
-		h.console.notice(notice.NoResults.With(h.set.Diagnose))
+		h.console.notice(notice.SeedsSkipped.With("-dst.diagnose: " + h.set.Diagnose + " has no results of this test"))
 		h.markSkipped()
 		return
-	}
-	if code := testbin.Code(); code.Identity() != outcome.Code.Identity() {
-		h.console.noticeOnce(notice.OtherCode.With(outcome.Code, code))
 	}
 	if h.saves() {
 		h.regressions.loadSaved()

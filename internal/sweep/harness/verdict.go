@@ -22,11 +22,11 @@ func (h *harness) conclude() {
 		h.console.noticeOnce(notice.NoSeeds.With())
 		h.markSkipped()
 	case n.Ran == 0 && !h.replayed && !h.t.Failed():
-		h.console.noticeOnce(notice.SeedsExcluded.With())
+		h.console.noticeOnce(notice.SeedsSkipped.With("-run or -skip has excluded every seed of a test"))
 		h.markSkipped()
 	case n.Skipped > 0 && n.Skipped == n.Ran:
 		if h.markSkipped(); h.opts.Tool == nil {
-			h.console.notice(notice.SeedsSkipped.With())
+			h.console.notice(notice.SeedsSkipped.With("t.Skip was called under every seed"))
 		}
 	case h.opts.Expect != nil && n.Ran > 0 && n.Expected == 0:
 		advice := "run more seeds, or remove dst.ExpectFailure if the bug is fixed"

@@ -124,5 +124,5 @@ func TestPointsOfInterruptedSweep(t *testing.T) {
 
 func TestNoPoints(t *testing.T) {
 	child.Run(t, "idle", "-dst.points", "-dst.seeds=3").Passes(t).Says(t, "no fault points in 3 seeds; ")
-	child.Run(t, "points-expected", "-dst.points").Passes(t).Says(t, "ExpectFailure are left out").HasNot(t, "fault points")
+	child.Run(t, "points-expected", "-dst.points").Passes(t).HasNot(t, "fault points")
 }

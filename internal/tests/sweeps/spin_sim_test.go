@@ -120,7 +120,7 @@ func TestSeedEndsSoonAfterTheTime(t *testing.T) {
 		return child.RunEnv(t, "endless-work", []string{"GRACE=" + grace}, args...)
 	}
 	run("14s", "-dst.time=1ms", "-dst.seed=7").Has(t, message, "-dst.seed=7").HasNot(t, "spins", "passed")
-	run("1s", "-dst.time=1ms", "-dst.seeds=7-18", "-dst.workers=12").Has(t, message).HasNot(t, "worker ended")
+	run("1s", "-dst.time=1ms", "-dst.seeds=7-18", "-dst.workers=12").Has(t, message).HasNot(t, "fewer workers")
 	run("1m", "-dst.time=1ms", "-dst.seed=6").Passes(t).HasNot(t, "cut off")
 }
 
