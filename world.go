@@ -144,13 +144,11 @@ func (w *World) main(body func(*World)) {
 // conclude adds what is known only after the run, which ended with err.
 func (w *World) conclude(err error) {
 	excess := hook.Of(w.sw).ExcessOf(err)
-	w.out.Livelock = excess.Steps
-	w.out.Busy = excess.Watched
+	livelock.Conclude(watched{w}, w.net, excess, &w.out)
 	w.out.Hurried = w.out.Hurried || excess.Watched && w.request.Patience > 0
 	if _, spins := errors.AsType[*sched.SpinError](err); spins && w.request.SpinLimit > 0 {
 		w.out.Hurried = true
 	}
-	livelock.Conclude(w.net, &w.out)
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
 	w.panics.Conclude(err)
 	if w.config.antithesis {

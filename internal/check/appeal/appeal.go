@@ -47,7 +47,7 @@ type Settler struct {
 	Mode    trial.Mode // of the test's ordinary runs
 	Tool    bool       // a tool such as dst hunt has supplied the test, and judges exits and loops itself
 
-	usualRally *hook.Rally // nil until isUsualRally needs it
+	usual *trial.Facts // nil until usualFacts needs them
 
 	seed     uint64 // the latest; each rerun of its diagnosis needs the same control runs
 	controls map[controlKey]evidence

@@ -1,6 +1,13 @@
 package appeal
 
-import "github.com/dstkit/dst/internal/event/trial"
+import (
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+)
 
 const (
 	rushSteps = 500_000 // without a rest, at which a run is first stopped
@@ -32,16 +39,44 @@ func livelock(h *hearing) *trial.Input {
 	if !h.run.Busy || isRetry || h.in.Patience > 0 {
 		return nil
 	}
-	rush := h.run.Rush
+	if h.run.BusyInScript && h.usualFacts().BusyInScript { // as in a benchmark or a stress test
+		return h.watching(trial.Watch{Rush: limit.Off})
+	}
 
 	// The loop may depend on how the rush began, so the first fifth of that stays the same.
+	rush := h.run.Rush
 	speedup := trial.Speedup{From: rush.Start + (h.run.elapsed-rush.Start)/5, Until: h.run.elapsed}
 	faster := h.consult(*h.watching(trial.Watch{Rush: trial.SpeedupFactor * allowed, Speedup: speedup}))
-	neverRests := faster.Rush.Start == rush.Start && (faster.elapsed >= speedup.Until || faster.Livelock)
-	if neverRests && faster.Rush.Steps >= growthFactor*rush.Steps {
+	fillsTime := faster.elapsed >= speedup.Until && faster.Rush.Steps >= growthFactor*rush.Steps
+	runsAway := faster.Livelock || slices.ContainsFunc(faster.failures, isSpin) // before its time is up
+	if faster.Rush.Start == rush.Start && (fillsTime || runsAway) {
 		return nil
 	}
 
 	// A livelock may still follow the work.
 	return h.watching(trial.Watch{Rush: growthFactor * allowed})
+}
+
+func isSpin(f event.Failure) bool { return f.Key().IsSpin() }
+
+// usualFacts returns the facts of the first seed without faults, which show what the test does by design.
+func (h *hearing) usualFacts() trial.Facts {
+	const duration = 2 * time.Minute
+	if h.usual != nil {
+		return *h.usual
+	}
+	facts := h.control(1, h.watched(bodyWithoutFaults(trial.Input{Mode: h.Mode}, duration))).Facts
+	if !h.out.Unsettled {
+		h.usual = &facts
+	}
+	return facts
+}
+
+// bodyWithoutFaults needs a limit, since the body may wait for the effect of a fault forever.
+func bodyWithoutFaults(in trial.Input, duration time.Duration) trial.Input {
+	in = undisturbed(in)
+	in.Change.KeepLinks = true
+	in.Extent = trial.ToEndOfBody
+	in.Terms.Limit = duration
+	return in
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
@@ -21,6 +22,8 @@ func livelockExamples() []example {
 	const start, end = time.Second, 1500 * time.Millisecond
 	stopped := rushed(start, end, rushSteps)
 	stopped.Busy = true
+	inScript := stopped
+	inScript.BusyInScript = true
 	watched := trial.Input{Watch: trial.Watch{Rush: rushSteps}}
 	goesOn := &trial.Input{Watch: trial.Watch{Rush: growthFactor * rushSteps}}
 	return []example{{
@@ -38,6 +41,13 @@ func livelockExamples() []example {
 		appeal: "livelock", name: "many timers",
 		in: watched, run: stopped, control: always(rushed(start, end, rushSteps)),
 		want: goesOn,
+	}, {
+		appeal: "livelock", name: "the test's own code, as in the first seed",
+		in: watched, run: inScript, control: always(inScript),
+		want: &trial.Input{Watch: trial.Watch{Rush: limit.Off}},
+	}, {
+		appeal: "livelock", name: "the test's own code, unlike the first seed",
+		in: watched, run: inScript, control: always(rushed(start, end, 16*rushSteps)),
 	}, {
 		appeal: "livelock", name: "in a rerun without patience for experiments",
 		in: trial.Input{Watch: watched.Watch, Patience: time.Minute}, run: stopped,
@@ -67,7 +77,7 @@ func retryExamples() []example {
 		run: afterFault, control: controls(boundlessTrips, rally),
 	}, {
 		appeal: "retry", name: "also without faults, but not under the first seed",
-		run: afterFault, control: controls(boundlessTrips, rally), setup: func(h *hearing) { h.usualRally = new(hook.Rally) },
+		run: afterFault, control: controls(boundlessTrips, rally), setup: func(h *hearing) { h.usual = new(trial.Facts) },
 	}, {
 		appeal: "retry", name: "before any fault",
 		run: evidence{Facts: trial.Facts{FirstFault: time.Minute, Rally: rally}},

@@ -1,8 +1,6 @@
 package appeal
 
 import (
-	"time"
-
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/trial"
 )
@@ -18,7 +16,8 @@ func retry(h *hearing) *trial.Input {
 	if !followsFault || h.run.failed || h.run.Busy || h.Tool {
 		return nil
 	}
-	if h.isUsualRally(rally) || !h.growsWithOutage(rally) {
+	// The first seed spares all others of a busy test their own control runs.
+	if isLike(h.usualFacts().Rally, rally) || !h.growsWithOutage(rally) {
 		return nil
 	}
 	if isLike(h.consult(bodyWithoutFaults(h.in, 2*h.run.elapsed)).Rally, rally) {
@@ -38,28 +37,5 @@ func (h *hearing) growsWithOutage(rally hook.Rally) bool {
 	return h.consult(*h.watching(trial.Watch{Speedup: speedup})).RoundTrips >= speedup.RoundTrips
 }
 
-// isUsualRally reports whether the first seed has such a rally without faults. That spares all seeds
-// of a busy test their own control runs.
-func (h *hearing) isUsualRally(rally hook.Rally) bool {
-	const limit = 2 * time.Minute
-	if h.usualRally == nil {
-		first := h.control(1, bodyWithoutFaults(trial.Input{Mode: h.Mode}, limit))
-		if h.out.Unsettled {
-			return true
-		}
-		h.usualRally = &first.Rally
-	}
-	return isLike(*h.usualRally, rally)
-}
-
 // isLike reports whether the rally of a fault-free run is long enough to explain another.
 func isLike(usual, rally hook.Rally) bool { return growthFactor*usual.RoundTrips > rally.RoundTrips }
-
-// bodyWithoutFaults needs a limit, since the body may wait for the effect of a fault forever.
-func bodyWithoutFaults(in trial.Input, limit time.Duration) trial.Input {
-	in = undisturbed(in)
-	in.Change.KeepLinks = true
-	in.Extent = trial.ToEndOfBody
-	in.Terms.Limit = limit
-	return in
-}

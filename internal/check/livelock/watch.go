@@ -8,7 +8,7 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-// A Test is the test whose run is watched. Its methods are called in kernel context.
+// A Test is the test whose run is watched. During the run, its methods are called in kernel context.
 type Test interface {
 	// IsScripted reports whether a function that the test has passed to Host.Do or Host.Go is running on a host.
 	IsScripted(host string) bool
@@ -37,9 +37,13 @@ func Watch(test Test, net *simnet.Network, limits limit.Set, watch trial.Watch, 
 }
 
 // Conclude completes the facts of a run that has ended.
-func Conclude(net *simnet.Network, out *trial.Outcome) {
-	sw := out.World
-	if leavesSteps(sw) {
+func Conclude(test Test, net *simnet.Network, excess hook.Excess, out *trial.Outcome) {
+	out.Livelock = excess.Steps
+	out.Busy = excess.Watched
+	if lines := busyLines(excess.Samples); out.Busy && len(lines) > 0 {
+		out.BusyInScript = lines[0].host == "" || test.IsScripted(lines[0].host)
+	}
+	if sw := out.World; leavesSteps(sw) {
 		out.Rush = hook.Of(sw).Rush(sw)
 		out.Rally = hook.Of(net).Rally
 	}

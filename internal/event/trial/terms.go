@@ -61,13 +61,14 @@ type Facts struct {
 	Cluster     bool          // package cluster, and not the test, calls Chaos
 	Traffic     hook.Traffic
 
-	Busy       bool       // the run was stopped by Input.Watch
-	Livelock   bool       // it was stopped by that, or by its limit on steps
-	BusyLine   string     // likewise, with its host, or ""
-	Rush       hook.Rush  // in which the run has ended
-	Rally      hook.Rally // the longest one, unless the test sets a limit on steps
-	RoundTrips uint64     // of the hosts of Watch.Speedup, while that lasted
-	Runaway    bool       // a resource limit ended the run, so repeating it is expensive
+	Busy         bool       // the run was stopped by Input.Watch
+	BusyInScript bool       // its body was busy then, or a host that was running Host.Do or Host.Go
+	Livelock     bool       // it was stopped by the watch, or by its limit on steps
+	BusyLine     string     // likewise, with its host, or ""
+	Rush         hook.Rush  // in which the run has ended
+	Rally        hook.Rally // the longest one, unless the test sets a limit on steps
+	RoundTrips   uint64     // of the hosts of Watch.Speedup, while that lasted
+	Runaway      bool       // a resource limit ended the run, so repeating it is expensive
 }
 
 // CheckFacts say which experiments the ready-made checks have made, and what they have seen. Times

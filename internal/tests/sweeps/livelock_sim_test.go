@@ -90,11 +90,15 @@ func oddSeedFor(d time.Duration, odd func() error) func(*dst.World) {
 // servedBeside has a client on an instant network. It pauses only if the server has a loop instead.
 func servedBeside(loop bool) func(*dst.World) {
 	return func(w *dst.World) {
-		db := w.Host("db", func() error { return serveAfter(0) }).WaitTCP(7)
+		w.Host("db", func() error {
+			if loop {
+				go func() { _ = drain(true) }()
+			}
+			return serveAfter(0)
+		}).WaitTCP(7)
 		var pause time.Duration
 		if loop {
 			pause = 2 * time.Millisecond
-			db.Go(func() { _ = drain(true) })
 		}
 		w.Host("api", polling(map[byte]time.Duration{'y': pause}))
 		time.Sleep(2 * time.Second)
@@ -107,8 +111,22 @@ func init() {
 	child.Tests["passing-livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(spinForASecond), dst.Seeds(20)) }
 	child.Tests["constant-livelock"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			w.Host("a").Do(func() { _ = spinForASecond() })
+			w.Host("a", spinForASecond)
+			time.Sleep(time.Second)
 		}, dst.Seeds(1))
+	}
+	child.Tests["benchmark"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a").Do(func() { _ = spinForASecond() })
+			_ = work(9_000_000)
+		}, dst.Seeds(1))
+	}
+	child.Tests["livelock-in-Do"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if w.Seed() == 2 {
+				w.Host("a").Do(func() { _ = spinForASecond() })
+			}
+		}, dst.Seeds(2))
 	}
 	child.Tests["livelock-beside-traffic"] = func(t *testing.T) { dst.Run(t, servedBeside(true), dst.Seeds(1)) }
 	child.Tests["only-traffic"] = func(t *testing.T) { dst.Run(t, servedBeside(false), dst.Seeds(2)) }
@@ -192,6 +210,7 @@ func TestLivelockLetsTheSweepGoOn(t *testing.T) {
 	}
 	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=100000"}).Has(t, "1 of 20 seeds failed", line, "steps limit of 100000")
 	child.Run(t, "passing-livelock").Has(t, "1 of 20 seeds failed", "livelock: host a is busy")
+	child.Run(t, "livelock-in-Do").Has(t, "1 of 2 seeds failed", "livelock: host a is busy")
 	child.Run(t, "logging-livelock").Has(t, "1 of 7 seeds failed", "livelock: host a is busy")
 	child.Run(t, "livelock", "-dst.known=livelock").Passes(t).Says(t, "1 had a known failure")
 }
@@ -215,6 +234,7 @@ func TestLivelockInEverySeedFails(t *testing.T) {
 	child.Run(t, "constant-livelock").Has(t, "livelock: host a is busy in sweeps.spinForASecond", "DST_LIMITS=steps=off")
 	child.Run(t, "livelock-beside-traffic").Has(t, "livelock: host db is busy in sweeps.drain")
 	child.Run(t, "only-traffic").Passes(t)
+	child.Run(t, "benchmark").Passes(t)
 	child.RunEnv(t, "constant-livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).HasNot(t, "is busy")
 }
 

@@ -129,7 +129,7 @@ func TestSpinThatOutlivesTheBody(t *testing.T) {
 	if testing.Short() {
 		t.Skip("computes for seconds")
 	}
-	child.Run(t, "brief-spin", "-dst.shrink=0").Has(t, "host a", "sweeps.visitAll (spin_sim_test.go:", "DST_LIMITS=steps=off")
+	child.Run(t, "brief-spin", longTimeout).Has(t, "host a", "sweeps.visitAll (spin_sim_test.go:", "DST_LIMITS=steps=off")
 	child.RunEnv(t, "brief-spin", []string{"BLOCKS=1"}).Passes(t)
-	child.Run(t, "long-computation", "-dst.notices=all=fail").Passes(t)
+	child.Run(t, "long-computation", "-dst.notices=all=fail", longTimeout).Passes(t)
 }
