@@ -20,7 +20,7 @@ const (
 
 // An exchange follows the packets of two hosts. The paths in both directions share it.
 type exchange struct {
-	latest *path  // of a packet
+	latest *path  // of the latest request or response
 	back   *path  // the other one
 	turns  uint64 // how often the direction has changed
 	rally  rally
@@ -42,10 +42,6 @@ func (r *rally) isOver(now time.Duration) bool {
 
 // noteRally is called for each packet that leaves a host.
 func (p *path) noteRally(d *Datagram) {
-	onlyAcknowledges := d.proto == protoTCP && len(d.Payload) == 0 && d.seg.flags&(flagSYN|flagRST) == 0
-	if onlyAcknowledges {
-		return
-	}
 	if p.exchange == nil {
 		back := cmp.Or(p.to.pathTo(p.from), p)
 		p.exchange = cmp.Or(back.exchange, &exchange{latest: p, back: back})
@@ -63,7 +59,8 @@ func (p *path) noteRally(d *Datagram) {
 		*r = rally{Rally: hook.Rally{Client: p.from.name, Server: p.to.name, Start: now}}
 	}
 	r.End = now
-	if x.latest == p {
+	onlyAcknowledges := d.proto == protoTCP && len(d.Payload) == 0 && d.seg.flags&(flagSYN|flagRST) == 0
+	if x.latest == p || onlyAcknowledges {
 		return
 	}
 	x.latest, x.back = p, x.latest

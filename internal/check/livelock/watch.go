@@ -1,6 +1,8 @@
 package livelock
 
 import (
+	"time"
+
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -83,11 +85,10 @@ func (e *experiment) begin() {
 
 // stopWhen ends the run soon after its result is clear, or when its time is up.
 func (e *experiment) stopWhen(isClear func() bool) {
-	const checks = 200
 	sw := e.out.World
 	if isClear() || sw.Elapsed() >= e.Until {
 		e.test.Stop()
 		return
 	}
-	sw.After((e.Until-e.From)/checks+1, func() { e.stopWhen(isClear) })
+	sw.After(time.Millisecond, func() { e.stopWhen(isClear) })
 }
