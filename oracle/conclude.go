@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 	"maps"
@@ -29,12 +30,18 @@ func register(o hook.Oracle) {
 func newRecorder(ask func([]op) iter.Seq[question]) *recorder {
 	r := new(recorder)
 	register(hook.Oracle{Conclude: func() hook.Conclusion {
-		c := hook.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs), Violated: r.verdict != nil}
-		if r.asked && r.verdict == nil {
-			err := r.check(ask)
-			if _, c.Undecided = errors.AsType[*Undecided](err); !c.Undecided {
-				c.Violation = err
-			}
+		c := hook.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs)}
+		returned := r.verdict
+		if r.asked && returned == nil {
+			_ = r.check(ask) // it sets the verdict
+		}
+		_, c.Undecided = errors.AsType[*Undecided](r.verdict)
+		switch {
+		case c.Undecided:
+		case returned != nil:
+			c.Returned = returned
+		default:
+			c.Violation = r.verdict
 		}
 		return c
 	}})
@@ -79,7 +86,7 @@ func (e *Effects[K]) violations() []error {
 
 // conclude leaves out missing and partial effects, which the end of the run may have cut off.
 func (e *Effects[K]) conclude(w *sched.World) hook.Conclusion {
-	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed, Violated: e.violated != nil}
+	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed, Returned: cmp.Or(e.r.verdict, e.r.compared)}
 	if e.r.asked && e.r.verdict == nil && len(e.observed) > 0 {
 		c.Violation = e.audit(w, e.observed).lasting(e.promise)
 	}

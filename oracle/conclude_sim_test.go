@@ -15,6 +15,8 @@ import (
 
 func TestChild(t *testing.T) { child.Main(t) }
 
+const ignored = "the test ignored the error of the oracle's last check"
+
 func TestExpiredLease(t *testing.T) {
 	jobs := func(runs int) func(*dst.World) {
 		return func(w *dst.World) {
@@ -37,35 +39,28 @@ func TestExpiredLease(t *testing.T) {
 }
 
 func TestLateRead(t *testing.T) {
-	testbin.ExpectNotice(t, "returned an error, and the test passed")
-	read := func(value int, accept bool) func(*dst.World) {
+	read := func(value int, checksAgain bool) func(*dst.World) {
 		return func(*dst.World) {
 			r := oracle.NewRegister(7)
 			_ = r.Check()
 			_, _ = r.Read(is(value, nil))
-			if accept {
+			if checksAgain {
 				_ = r.Check()
 				_ = r.Write(1, ok)
 			}
 		}
 	}
 	dst.Run(t, read(7, false), dst.Seeds(1))
-	dst.Run(t, read(8, true), dst.Seeds(1))
+	dst.Run(t, read(8, true), dst.Seeds(1), dst.ExpectFailure(ignored))
 	dst.Run(t, read(8, false), dst.Seeds(1), dst.ExpectFailure("after the oracle's last check"))
 }
 
-func TestUnfinishedAndAcceptedEffectsPass(t *testing.T) {
-	testbin.ExpectNotice(t, "returned an error, and the test passed")
+func TestUnfinishedEffectsPass(t *testing.T) {
 	dst.Run(t, func(*dst.World) {
 		unfinished := oracle.NewEffects[int](oracle.ExactlyOnce)
 		_ = unfinished.Check()
 		_ = unfinished.Batch([]int{1, 2}, ok)
 		unfinished.Observe(1)
-
-		accepted := oracle.NewEffects[int](oracle.ExactlyOnce)
-		accepted.Observe(1)
-		_ = accepted.Check()
-		accepted.Observe(2)
 	}, dst.Seeds(1))
 }
 
@@ -73,16 +68,6 @@ func init() {
 	for name, use := range map[string]func(*dst.World, *oracle.Effects[int]){
 		"unchecked":  func(*dst.World, *oracle.Effects[int]) {},
 		"unobserved": func(_ *dst.World, e *oracle.Effects[int]) { _ = e.Check() },
-		"discarded":  func(_ *dst.World, e *oracle.Effects[int]) { _ = e.Compare([]int{1, 1}) },
-		"retried": func(_ *dst.World, e *oracle.Effects[int]) {
-			_ = e.Compare([]int{2})
-			_ = e.Compare([]int{1})
-		},
-		"discarded read": func(*dst.World, *oracle.Effects[int]) {
-			r := oracle.NewRegister(7)
-			_, _ = r.Read(is(8, nil))
-			_ = r.Check()
-		},
 		"sometimes": func(w *dst.World, e *oracle.Effects[int]) {
 			if w.Seed() == 2 {
 				_ = e.Compare([]int{1})
@@ -105,12 +90,56 @@ func TestIdleOracleGetsANotice(t *testing.T) {
 	child.Run(t, "sometimes").Passes(t).HasNot(t, "the oracle")
 }
 
-func TestDiscardedViolationGetsANotice(t *testing.T) {
-	const notice = "returned an error, and the test passed"
-	child.Run(t, "discarded").Passes(t).Says(t, notice)
-	child.Run(t, "discarded read").Passes(t).Says(t, notice)
-	child.Run(t, "reported").Has(t, "invented effect").HasNot(t, notice)
-	child.Run(t, "retried").Passes(t).HasNot(t, notice)
+func TestIgnoredViolationFails(t *testing.T) {
+	// Each function returns a check of an oracle, and a way to make the service's state right.
+	effects := func(compare func(*oracle.Effects[int], []int) error) func() (func() error, func()) {
+		return func() (func() error, func()) {
+			e := oracle.NewEffects[int](oracle.ExactlyOnce | oracle.InOrder)
+			_ = e.Request(1, ok)
+			_ = e.Request(2, ok)
+			stored := []int{2}
+			return func() error { return compare(e, stored) }, func() { stored = []int{1, 2} }
+		}
+	}
+	for name, start := range map[string]func() (check func() error, repair func()){
+		"Compare":        effects((*oracle.Effects[int]).Compare),
+		"CompareReplica": effects(func(e *oracle.Effects[int], found []int) error { return e.CompareReplica("a", found) }),
+		"Store": func() (func() error, func()) {
+			s := oracle.NewStore(0)
+			_ = s.Put("a", "x", "1", is("", nil))
+			stored := map[string]string{"x": ""}
+			return func() error { return s.Compare(stored) }, func() { stored["x"] = "1" }
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(*dst.World) {
+				check, _ := start()
+				_ = check()
+			}, dst.Seeds(1), dst.ExpectFailure(ignored))
+			dst.Run(t, func(w *dst.World) {
+				check, repair := start()
+				w.Eventually("the state is right", time.Minute, func() error {
+					defer repair()
+					return check()
+				})
+			})
+		})
+	}
+}
+
+func TestReportedViolationFailsOnce(t *testing.T) {
+	child.Run(t, "reported").Has(t, "invented effect").HasNot(t, ignored)
+}
+
+func TestKnownPanicHidesNoIgnoredViolation(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			defer func() { _ = recover() }()
+			var counts map[string]int
+			counts["x"]++ //nolint:staticcheck // the planted bug
+		})
+		_ = oracle.NewEffects[int](oracle.ExactlyOnce).Compare([]int{1})
+	}, dst.Seeds(1), dst.KnownFailure("nil map"), dst.ExpectFailure(ignored))
 }
 
 // polled returns a test of a queue whose worker polls, and whose body ends with a sleep.
@@ -169,7 +198,6 @@ func TestKnownViolationHidesNoOther(t *testing.T) {
 }
 
 func TestMayLoseInCrash(t *testing.T) {
-	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	for name, c := range map[string]struct {
 		end   func(*dst.Host)
 		loses bool
@@ -190,6 +218,7 @@ func TestMayLoseInCrash(t *testing.T) {
 				if recent, old := e.Compare([]int{1}), e.Compare([]int{2}); (recent == nil) != c.loses || old == nil {
 					w.Failf("without the recent effect: %v; without the old one: %v", recent, old)
 				}
+				_ = e.Compare([]int{1, 2}) // the last check has to pass
 			}, dst.Seeds(1))
 		})
 	}

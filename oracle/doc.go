@@ -54,7 +54,8 @@
 // check does change it, so it belongs at the end. With World.Always, it
 // runs whenever something was recorded.
 //
-// An oracle that was created in a world, and has passed its last check, is judged again when the run
-// is over. A violation then fails the seed, except for effects that are missing and might still come.
-// The test gets a notice if no seed has checked the oracle, or if it never had a result to judge.
+// In a world, a violation that an oracle's last check has found fails the seed, even if the test drops
+// the error. An oracle that has passed its last check is judged again when the run is over, except for
+// effects that are missing and might still come. A sweep of five seeds or more fails if none of them has
+// checked the oracle, unless the test has dst.AllowMissed.
 package oracle

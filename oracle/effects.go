@@ -123,13 +123,13 @@ func (e *Effects[K]) Compare(found []K) error {
 		err = a.incomplete(e.promise)
 	}
 	e.r.enter()
-	e.r.asked, e.r.verdict = true, lasting
+	e.r.verdict = lasting
 	e.informed = e.informed || len(found) > 0 || err != nil
 	if e.violated = nil; err != nil {
 		a.found, e.violated = slices.Clone(found), a
 	}
 	e.r.leave(true)
-	return err
+	return e.r.noteComparison(err)
 }
 
 // audit prepares a comparison under the faults of w, which may be nil.

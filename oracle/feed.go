@@ -116,8 +116,8 @@ func (f *Feed) Check() error {
 }
 
 func (f *Feed) conclude() hook.Conclusion {
-	c := hook.Conclusion{Checked: f.r.asked, Informed: slices.ContainsFunc(f.r.ops, op.informs), Violated: f.r.verdict != nil}
-	if c.Checked && !c.Violated {
+	c := hook.Conclusion{Checked: f.r.asked, Informed: slices.ContainsFunc(f.r.ops, op.informs), Returned: f.r.verdict}
+	if c.Checked && f.r.verdict == nil {
 		c.Violation = f.Check()
 	}
 	return c

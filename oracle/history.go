@@ -66,8 +66,8 @@ func (h *history[T]) check() error {
 }
 
 func (h *history[T]) conclude() hook.Conclusion {
-	c := hook.Conclusion{Checked: h.r.asked, Informed: slices.ContainsFunc(h.r.ops, op.informs), Violated: h.r.verdict != nil}
-	if c.Checked && !c.Violated {
+	c := hook.Conclusion{Checked: h.r.asked, Informed: slices.ContainsFunc(h.r.ops, op.informs), Returned: cmp.Or(h.r.verdict, h.r.compared)}
+	if c.Checked && h.r.verdict == nil {
 		c.Violation = h.check()
 	}
 	return c

@@ -77,6 +77,17 @@ type recorder struct {
 	asked   bool  // there has been a check
 	checked int64 // the count at the last check …
 	verdict error // … and what that found
+
+	compared error // the result of the last comparison with the service's state, which may still change
+}
+
+// noteComparison records and returns the result of a comparison.
+func (r *recorder) noteComparison(err error) error {
+	r.enter()
+	r.asked = true
+	r.compared = err
+	r.leave(true)
+	return err
 }
 
 // enter begins to use the recorder, and returns the time since the world or the record began.

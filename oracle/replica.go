@@ -50,7 +50,6 @@ func (e *Effects[K]) CompareReplica(name string, found []K) error {
 	if len(found) > len(longest.found) {
 		e.longest = this
 	}
-	e.r.asked = true
 	e.informed = e.informed || len(found) > 0
 	e.r.leave(true)
 
@@ -74,10 +73,10 @@ func (e *Effects[K]) CompareReplica(name string, found []K) error {
 		}
 		if v, ok := rule.check().(*Violation); ok { //nolint:errorlint // the checks do not wrap it
 			v.headline = violated(rule.guarantee, "on replica "+name+", "+v.headline)
-			return v
+			return e.r.noteComparison(v)
 		}
 	}
-	return nil
+	return e.r.noteComparison(nil)
 }
 
 // overtaken is like missing, for the effects that were acknowledged before a present one was requested.

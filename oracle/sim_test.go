@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/oracle"
 	"github.com/dstkit/dst/simnet"
 )
@@ -99,7 +98,6 @@ func TestRecordingChangesNothing(t *testing.T) {
 
 // A violation names hosts and virtual times, at the moment at which it comes about.
 func TestViolationInAWorld(t *testing.T) {
-	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	dst.Run(t, func(w *dst.World) {
 		r := oracle.NewSet[int]() // for a set, a search is needed
 		a, b := w.Host("a"), w.Host("b")
@@ -130,7 +128,7 @@ func TestViolationInAWorld(t *testing.T) {
 		if last := v.Ops[len(v.Ops)-1]; !strings.HasPrefix(last, "   4.00") || !strings.HasSuffix(last, "  b  has 1: true") {
 			w.Failf("the last operation is %q", last)
 		}
-	}, dst.Twice())
+	}, dst.Twice(), dst.ExpectFailure(ignored))
 }
 
 // A long history with deletes is decided within a world too.

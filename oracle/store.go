@@ -110,10 +110,10 @@ func (s *Store) Compare(values map[string]string) error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		if err := s.compareKey(assignment{key, values[key]}, writes[key], lostUntil); err != nil {
-			return err
+			return s.h.r.noteComparison(err)
 		}
 	}
-	return nil
+	return s.h.r.noteComparison(nil)
 }
 
 // compareKey looks for a write of the final value that no other has replaced.

@@ -26,7 +26,6 @@ const (
 
 	Oracle      // the site is where an oracle was created; true if the test checked it
 	OracleCheck // likewise, for one that it checked; true if that had something to judge
-	OracleError // likewise, for one whose last check returned an error
 
 	Experiment // the site is a part of a ready-made check that the run came to; true if it made it
 	Progress   // the site is a host of Host.Clients; true unless its operations failed most of the time
@@ -40,7 +39,7 @@ const (
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress", "Fault", "Turn", "Profile", "Method"}[k]
+		"Oracle", "OracleCheck", "Experiment", "Progress", "Fault", "Turn", "Profile", "Method"}[k]
 }
 
 // Linked reports whether the program has probes.

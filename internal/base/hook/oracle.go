@@ -18,9 +18,9 @@ type Oracle struct {
 type Conclusion struct {
 	Checked   bool  // the test has called Check or Compare
 	Informed  bool  // such a call had a result or an effect to judge
-	Violated  bool  // the last such call has returned an error
+	Returned  error // the violation that the last such call has returned
 	Violation error // that arose after the last call, and that nothing can undo
-	Undecided bool  // the search for such a violation gave up
+	Undecided bool  // the search for a violation gave up
 }
 
 // A Crash is the abrupt end of a host's process, at a time since the world began.

@@ -19,10 +19,6 @@ var (
 		"the oracle at %s was never checked in %d seeds; call its Check or Compare")
 	OracleEmpty = define("oracle-empty", Doubt,
 		"the oracle at %s saw no effect and no successful read in %d seeds, so it checked nothing")
-	OracleErrorIgnored = define("oracle-error-ignored", Doubt,
-		"in %s, the last check of the oracle at %s returned an error, and the test passed; report it with World.Failf")
-	OracleTooSlow = define("oracle-too-slow", Doubt,
-		"the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys")
 	OracleWaitCutShort = define("oracle-wait-cut-short", Doubt,
 		"hosts that poll cut the wait for repeated effects short; if the service may repeat an effect much later, sleep for %v after the workload")
 	ExperimentLeftOut = define("experiment-left-out", Doubt,
@@ -76,7 +72,7 @@ var (
 	LateExpiry = define("late-expiry", Doubt,
 		"a lease that its owner had abandoned lasted far beyond LeaseCalls.TTL")
 	WorkloadUndecided = define("workload-undecided", Doubt,
-		"a workload could not tell whether its history is right")
+		"a check reached no verdict, so part of the run is not judged")
 	S3Unsupported = define("store-unsupported", Doubt,
 		"%s does not implement a feature of S3, and responded with status 501")
 	NoSnapshotReads = define("no-snapshot-reads", Doubt,

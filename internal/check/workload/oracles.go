@@ -105,19 +105,33 @@ func (w *Checker) revealViolations(place event.Frame, returned error, hidden []e
 }
 
 func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
-	w.facts.Violated = w.facts.Violated || c.Violated || c.Violation != nil
-	if c.Violation != nil {
-		w.out.Fail(event.Failure{
-			Kind: event.FailedCheck, Place: place, Name: event.Topic(c.Violation.Error()),
-			Message: fmt.Sprintf("%v: after the oracle's last check: %v", place, c.Violation),
-		})
-	} else if c.Violated && len(w.out.Failures)+len(w.out.SetAside) == 0 {
-		w.Probe(trial.Site{Kind: probing.OracleError, Name: place.String()}, true)
-	} else if c.Undecided {
-		w.Warn(notice.OracleTooSlow.With(place))
+	violated := func(when string, err error) event.Failure {
+		w.facts.Violated = true
+		return event.Failure{
+			Kind: event.FailedCheck, Place: place, Name: event.Topic(err.Error()),
+			Message: fmt.Sprintf("%v: %s: %v", place, when, err),
+		}
+	}
+	switch {
+	case c.Violation != nil:
+		w.out.Fail(violated("after the oracle's last check", c.Violation))
+	case c.Returned != nil:
+		f := violated("the test ignored the error of the oracle's last check", c.Returned)
+		if !w.mayHaveReportedViolation() {
+			w.out.Ignored = append(w.out.Ignored, f)
+		}
+	case c.Undecided:
+		w.Warn(notice.WorkloadUndecided.With().Detailed(fmt.Sprintf("the oracle at %v gave up; use fewer clients or more keys", place)))
 	}
 	w.Probe(trial.Site{Kind: probing.Oracle, Name: place.String()}, c.Checked)
 	if c.Checked {
 		w.Probe(trial.Site{Kind: probing.OracleCheck, Name: place.String()}, c.Informed)
 	}
+}
+
+// mayHaveReportedViolation reports whether the seed has failed, or a check of the test has had a known
+// failure. The test may report a violation in its own words.
+func (w *Checker) mayHaveReportedViolation() bool {
+	isCheck := func(f event.Failure) bool { return f.Kind == event.FailedCheck || f.Kind == event.TimedOut }
+	return len(w.out.Failures) > 0 || slices.ContainsFunc(w.out.SetAside, isCheck)
 }

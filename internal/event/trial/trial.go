@@ -156,6 +156,10 @@ type Outcome struct {
 	Knows    func(message string) bool // see Hooks.Known
 	SetAside []event.Failure
 
+	// Ignored holds the violations that oracles have returned to the test. They become failures unless
+	// the test has reported an error through testing.T, which only the harness sees.
+	Ignored []event.Failure
+
 	Facts
 	Packets  bytes.Buffer
 	Optional bool // Mode.Thorough has decided on a part of a ready-made check

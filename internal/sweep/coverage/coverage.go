@@ -74,10 +74,6 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
 				warn(notice.OracleEmpty.With(n.Name, n.Reached))
 			}
-		case probing.OracleError:
-			if !t.Failed() { // the test may have passed the error to t
-				warn(notice.OracleErrorIgnored.With(text.Count(n.Reached, "seed"), n.Name))
-			}
 		case probing.Experiment:
 			if n.Good == 0 && !t.Failed() {
 				warn(notice.ExperimentLeftOut.With(text.Count(n.Reached, "seed"), n.Name))

@@ -98,6 +98,10 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 	switch {
 	case after.failed:
 		log.fail(o, logged)
+	case len(o.Ignored) > 0:
+		for _, f := range o.Ignored {
+			o.Fail(f)
+		}
 	case len(o.Failures)+len(o.SetAside) > 0:
 	case after.skipped:
 		o.Skipped = true
