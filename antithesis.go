@@ -81,12 +81,12 @@ func (as *assertions) noteInertSDKs() {
 		build := l.program.Build
 		published = published || l.program.Versioned() && antithesis.Version(build) != ""
 		if remedy := antithesis.Remedy(build, linked.TestBuild); remedy != "" {
-			as.w.warn(notice.AntithesisProgram.With(l.name, remedy))
+			as.w.warn(notice.ProbesUnknown.With("the assertions of "+l.name+", whose SDK is turned off", remedy))
 		}
 	}
 	unneeded := published && errors.Is(as.uncaptured, antithesis.ErrNoSDK)
 	if as.uncaptured != nil && !unneeded {
-		as.w.warn(notice.AntithesisBody.With(as.uncaptured))
+		as.w.warn(notice.ProbesUnknown.With("the Antithesis assertions in the test body", as.uncaptured))
 	}
 }
 

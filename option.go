@@ -72,9 +72,9 @@ func AllowCgo() Option { return func(c *config) { c.Cgo = true } }
 // it went wrong. It also allows the panics that a server or a middleware recovers from.
 func AllowPanics() Option { return func(c *config) { c.panic = true } }
 
-// AllowMissed lets a sweep end well though a Sometimes or Reached of package probe was true
-// under none of its seeds, or [World.Chaos] injected no fault.
-// That is for tests of a part, such as those without faults.
+// AllowMissed lets a sweep pass although, in all of its seeds, a Sometimes or Reached of package probe
+// was false, an operation of [Host.Clients] failed, an oracle was not checked, or [World.Chaos] injected
+// no fault. That is for tests of a part, such as those without faults.
 func AllowMissed() Option { return func(c *config) { c.Missed = true } }
 
 // CollectGarbage lets hosts see garbage collections, at points that follow from the

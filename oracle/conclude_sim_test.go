@@ -79,15 +79,23 @@ func init() {
 				e := oracle.NewEffects[int](oracle.AtMostOnce)
 				_ = e.Request(1, ok)
 				use(w, e)
-			}, dst.Seeds(3))
+			})
 		}
 	}
 }
 
-func TestIdleOracleGetsANotice(t *testing.T) {
-	child.Run(t, "unchecked").Passes(t).Says(t, "the oracle at conclude_sim_test.go:", "never checked")
-	child.Run(t, "unobserved").Passes(t).Says(t, "so it checked nothing")
+func TestUncheckedOracleFailsTheSweep(t *testing.T) {
+	const unchecked = "checked nothing in 5 seeds: call its Check"
+	child.Run(t, "unchecked").Has(t, "the oracle at conclude_sim_test.go:", unchecked, "dst.AllowMissed")
 	child.Run(t, "sometimes").Passes(t).HasNot(t, "the oracle")
+	child.Run(t, "unobserved").Passes(t).Says(t, "it saw no effect")
+
+	// These run too few seeds to judge the test.
+	child.Run(t, "sometimes", "-dst.seed=3").Passes(t).HasNot(t, "the oracle")
+	child.Run(t, "unchecked", "-dst.seeds=3").Passes(t).Says(t, "[oracle-unchecked]")
+	child.Run(t, "unchecked", "-dst.seeds=20", "-dst.shard=1/2").Passes(t).Says(t, "[oracle-unchecked]")
+
+	dst.Run(t, func(*dst.World) { oracle.NewRegister(0) }, dst.AllowMissed())
 }
 
 func TestIgnoredViolationFails(t *testing.T) {

@@ -35,7 +35,7 @@ func TestSDKThatNeedsCgo(t *testing.T) {
 		dst.Run(t, runs(dst.Main("./testdata/old", "x")), dst.Antithesis(), dst.Seeds(1))
 		return
 	}
-	want := "assertions of ./testdata/old, whose SDK is turned off; pass -tags=enable_antithesis_sdk"
+	want := "assertions of ./testdata/old, whose SDK is turned off: pass -tags=enable_antithesis_sdk"
 	build, _ := debug.ReadBuildInfo()
 	if slices.Contains(build.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}) {
 		want = `does not hold: "no arguments"`

@@ -10,37 +10,24 @@ var (
 	OperationNeverSucceeds = define("operation-never-succeeds", Doubt,
 		"operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)")
 	MethodsNeverSucceed = define("methods-never-succeed", Doubt,
-		"%d of %s never succeeded in %d seeds, so little of their code was tested: %s; unless their errors show a bug, add arguments that work to API.Examples, and calibrate again")
+		"%d of %s never succeeded in %d seeds, so little of their code was tested: %s; add arguments that work to API.Examples, and calibrate again")
 	WorkloadFails = define("workload-fails", Doubt,
-		"in %d of %s, 90%% or more of the operations of Host.Clients on %v failed, so the test checked little"+seeErrors)
-	WorkloadStarves = define("workload-starves", Doubt,
-		"in %d of %s, the operations of Host.Clients on %v failed for over three quarters of the time; if the service is slow to recover from faults, raise the Until of the workload and of Chaos")
+		"in %d of %s, the operations of Host.Clients on %v failed nine times in ten, or failed for over three quarters of the time, so the test checked little; "+
+			"-v -dst.v=2 shows their errors; if the service is slow to recover from faults, raise the Until of the workload and of Chaos")
 	OracleUnchecked = define("oracle-unchecked", Doubt,
-		"the oracle at %s was never checked in %d seeds; call its Check or Compare")
-	OracleEmpty = define("oracle-empty", Doubt,
-		"the oracle at %s saw no effect and no successful read in %d seeds, so it checked nothing")
+		"the oracle at %s checked nothing in %d seeds: %s")
 	OracleWaitCutShort = define("oracle-wait-cut-short", Doubt,
 		"hosts that poll cut the wait for repeated effects short; if the service may repeat an effect much later, sleep for %v after the workload")
 	ExperimentLeftOut = define("experiment-left-out", Doubt,
 		"%s skipped %s to save time, and no seed ran it; to run it, add a seed such as 1, 41 or 81")
 	NoFaults = define("no-faults", Doubt,
-		"Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)")
-	ProfileWithoutChaos = define("profile-without-chaos", Doubt,
-		"the profile %q had no effect, since the test did not call World.Chaos")
+		"Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait")
 	ProfileRuledOut = define("profile-ruled-out", Doubt,
-		"Chaos used the profile %q, since %q needs %s; only what a seed does during Chaos counts")
+		"the profile %q had no effect, since %s")
 	Starved = define("starved", Routine,
-		"these took effect in few of the seeds that could have them:%s\nFor a fault, keep the workload running until Chaos ends, raise MaxFaults if it is set, or narrow Kinds. Those of zones must fit Down, and a custom one may need a host that calls FaultApplies. For an operation, check its errors and its weight.")
-	NoRaceSeeds = define("no-race-seeds", Doubt,
-		"-dst.race had no effect: the race build runs in workers, after the default seeds, and needs over ten more; allow more seeds and time, or use -race")
-	DiskNeverFull = define("disk-never-full", Doubt,
-		"FullDisks could fail no write, since none needed a new block of 4 KiB; write more, or add FailingDisks")
+		"these took effect in few of the seeds that could have them:%s\nFor a fault, keep the workload running until Chaos ends, raise MaxFaults if it is set, or narrow Kinds. FullDisks needs writes that fill a new block of 4 KiB. Faults of zones must fit Down, and a custom one may need a host that calls FaultApplies. For an operation, check its errors and its weight.")
 	ProbesUnknown = define("probes-unknown", Doubt,
-		"cannot check for probes that were never reached: %s")
-	AntithesisProgram = define("antithesis-program", Doubt,
-		"dst.Antithesis cannot see the assertions of %s, whose SDK is turned off; %s")
-	AntithesisBody = define("antithesis-body", Doubt,
-		"dst.Antithesis cannot see assertions in the test body: %v")
+		"dst cannot see %s: %v")
 	RealDisk = define("real-disk", Doubt,
 		"C code on %v used the real disk, which all seeds share, while Go used the simulated one, so faults did not reach its files; %s")
 	NotSimulated = define("not-simulated", Hint,

@@ -180,6 +180,9 @@ func (c *Clients) Succeeded(name string) int {
 	return c.ops[i].succeeded
 }
 
+// manyFailures is how often an operation has to fail in a seed before bad luck is no explanation.
+const manyFailures = 10
+
 // checkWorkloads runs when the body has returned. It lets the sweep notice workloads that mostly
 // failed, and checks those that the body did not wait for.
 func (w *Checker) checkWorkloads() {
@@ -189,8 +192,13 @@ func (w *Checker) checkWorkloads() {
 		// Without any success the seed fails, unless one of Recovers has vouched for the workload.
 		exempt := c.goodTurns == 0 && (c.load.Checks&Recovers == 0 || c.badTurns == 0)
 		works := c.badTurns < 9*c.goodTurns
-		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, works || exempt)
-		w.Probe(trial.Site{Kind: probing.Progress, Name: c.h.String()}, !works || !c.starves() || w.faults == 0)
+		starves := works && c.starves() && w.faults > 0
+		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, works && !starves || exempt)
+		for _, op := range c.ops {
+			if op.failed >= manyFailures {
+				w.Probe(trial.Site{Kind: probing.FailsOften, Name: op.Name}, true)
+			}
+		}
 	}
 	sched.Leave()
 	for _, c := range workloads {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -57,24 +56,6 @@ func fullDisk(f *fault, d *sched.Stream) {
 	p, _ := drawDisk(d)
 	f.excuses = true
 	f.disturb(simfs.Faults{NoSpace: p}, "failed %.3g%% of writes with ENOSPC", 100*p)
-}
-
-// noticeFittingWrites gives a notice if the only kind that fails calls could not fail any write.
-func (e *Engine) noticeFittingWrites() {
-	if e.config.Kinds&badDisks != 1<<fullDisksBit {
-		return
-	}
-	wrote := false
-	for _, h := range e.targets() {
-		a := e.activityOf(h)
-		if a.grew {
-			return
-		}
-		wrote = wrote || a.done[0]&point.Write != 0
-	}
-	if wrote {
-		e.world.Warn(notice.DiskNeverFull.With())
-	}
 }
 
 func failingDisk(f *fault, d *sched.Stream) {

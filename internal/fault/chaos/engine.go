@@ -192,7 +192,6 @@ func (e *Engine) stop() {
 		e.UpdateStalls(h)
 	}
 	e.world.Logf("chaos ended (faults injected: %d); healing the network and all hosts", len(e.begun))
-	e.noticeFittingWrites()
 	unready := e.unready()
 	e.act(e.world.ChaosEnded)
 	for _, h := range unready { // an upgrade has to wait for them

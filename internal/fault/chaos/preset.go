@@ -208,7 +208,8 @@ func CheckProfile(name string) error {
 // ExplainProfile returns why a run has had another profile than the selected one, or none.
 func ExplainProfile(selected, had string) notice.Notice {
 	if had == "" {
-		return notice.ProfileWithoutChaos.With(selected)
+		return notice.ProfileRuledOut.With(selected, "the test did not call World.Chaos")
 	}
-	return notice.ProfileRuledOut.With(had, selected, presetNamed(selected).needs)
+	reason := fmt.Sprintf("it needs %s during Chaos, which used %q instead", presetNamed(selected).needs, had)
+	return notice.ProfileRuledOut.With(selected, reason)
 }

@@ -74,7 +74,6 @@ type activity struct {
 	done     [2]point.Op // the operations that it has begun, and completed
 	boot     int         // of its latest visit
 	booted   int64       // when it made the first visit of that boot
-	grew     bool        // a write of it has needed a new block
 	triggers []*trigger
 	onDisk   func(point.Op, *point.Verdict) // is called before each write and fsync, or is nil
 	onChange func(*point.Verdict)           // is called before each change of a file, or is nil
@@ -112,9 +111,6 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 	if s.host.done[side]&v.Op == 0 { // the workload may have begun to use another facility
 		s.host.done[side] |= v.Op
 		e.adaptMix()
-	}
-	if v.Op == point.Write && !v.After && !v.Call.Fits {
-		s.host.grew = true
 	}
 	if v.After && v.Op&point.Network != 0 {
 		e.offerMessage(s, v)

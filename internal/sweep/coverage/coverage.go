@@ -5,7 +5,6 @@ package coverage
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/linked"
@@ -22,77 +21,35 @@ const enoughSeeds = report.EnoughForProbes
 
 // Options are those of [Check].
 type Options struct {
-	AllowMissed bool // probes that were never true do not fail the test
+	AllowMissed bool // see dst.AllowMissed
 	Merged      bool // other seeds may be added, so even a few need the probes that they have not reached
+	Shard       bool // the seeds are a part of the sweep
 }
 
-// Check logs the probes of a sweep, and fails t if one that should be true sometimes never was. It
-// must be called below dst.Run, whose caller determines which probes in test files count. The result is
-// nil if no probes are required.
+// Check logs the probes of a sweep, and fails t if one that should be true sometimes never was, or if
+// a part of the test was never used. It must be called below dst.Run, whose caller determines which
+// probes in test files count. The result is nil if no probes are required.
 func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notice)) *report.Probes {
 	t.Helper()
 	allowMissed := opts.AllowMissed
+	checkUse(t, all, opts, warn)
 	var seeds uint64
 	var probes trial.Tallies
 	var programs []*linked.Program
-	var failing []string // methods of a generated workload
-	methods := 0
 	antithesis := false
 	for _, n := range all {
 		switch n.Kind {
 		case 0:
 			seeds = n.Reached
-		case probing.Fault, probing.Turn, probing.Profile: // see report.EffectsOf
+		case probing.Always, probing.Unreachable, probing.Sometimes, probing.Reached, probing.Buggify, probing.Knob:
+			probes = append(probes, n)
 		case probing.Antithesis:
 			antithesis = true
 		case probing.Program:
 			if p := linked.Lookup(n.Name); p != nil && !p.Versioned() {
 				programs = append(programs, p)
 			}
-		case probing.Operation:
-			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
-				warn(notice.OperationNeverSucceeds.With(n.Name, n.Reached))
-			}
-		case probing.Method:
-			methods++
-			if n.Good == 0 {
-				failing = append(failing, n.Name)
-			}
-		case probing.Workload:
-			if bad := n.Reached - n.Good; bad > n.Good && !allowMissed && !t.Failed() {
-				warn(notice.WorkloadFails.With(bad, text.Count(n.Reached, "seed"), notice.Host(n.Name)))
-			}
-		case probing.Progress:
-			if bad := n.Reached - n.Good; bad > n.Good && !allowMissed && !t.Failed() {
-				warn(notice.WorkloadStarves.With(bad, text.Count(n.Reached, "seed"), notice.Host(n.Name)))
-			}
-		case probing.Oracle:
-			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
-				warn(notice.OracleUnchecked.With(n.Name, n.Reached))
-			}
-		case probing.OracleCheck:
-			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
-				warn(notice.OracleEmpty.With(n.Name, n.Reached))
-			}
-		case probing.Experiment:
-			if n.Good == 0 && !t.Failed() {
-				warn(notice.ExperimentLeftOut.With(text.Count(n.Reached, "seed"), n.Name))
-			}
-		case probing.Chaos:
-			idle := notice.NoFaults.With(n.Reached)
-			switch {
-			case n.Good > 0 || allowMissed || t.Failed():
-			case n.Reached >= enoughSeeds:
-				t.Error(idle.Message)
-			case n.Reached > 1: // a single seed may well have no fault
-				warn(idle)
-			}
-		default:
-			probes = append(probes, n)
 		}
-	}
-	if len(failing) > 0 && seeds > 1 && !allowMissed {
-		warn(notice.MethodsNeverSucceed.With(len(failing), text.Count(methods, "method"), seeds, strings.Join(failing, ", ")))
 	}
 	if seeds == 0 || !probing.Linked && !antithesis {
 		return nil
@@ -107,7 +64,7 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 		var sites []sourceSite
 		for _, source := range sources {
 			if source.problem != "" && !allowMissed && judged {
-				warn(notice.ProbesUnknown.With(source.problem))
+				warn(notice.ProbesUnknown.With("the probes that were never reached", source.problem))
 			}
 			sites = append(sites, source.sitesOf(event.Callers())...)
 		}

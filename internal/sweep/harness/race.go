@@ -136,11 +136,13 @@ func (rp *reporter) reportLaterRaces(t *testing.T, r *run) {
 
 // noticeRaceShare says how many seeds -dst.race has covered.
 func (co *console) noticeRaceShare() {
-	switch n := co.sweep.Count; {
-	case co.raceBuild == "":
-	case n.Raced == 0:
-		co.notice(notice.NoRaceSeeds.With())
-	default:
-		co.notice(notice.RaceSeeds.With(n.Raced, text.Count(n.Ran, "seed")))
+	if co.raceBuild == "" {
+		return
 	}
+	n := co.sweep.Count
+	share := notice.RaceSeeds.With(n.Raced, text.Count(n.Ran, "seed"))
+	if n.Raced == 0 {
+		share = share.Prefixed("-dst.race needs workers, and over ten seeds beyond the default ones, so ")
+	}
+	co.notice(share)
 }

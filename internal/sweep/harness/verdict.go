@@ -72,7 +72,7 @@ func (h *harness) noticeSeeds() {
 	all := &h.sweep.Count.Notices
 	pending := slices.DeleteFunc(slices.Clone(*all), func(t *notice.Tally) bool { return t.Seeds == 0 })
 	if h.opts.Expect == nil { // failing runs end early, so they miss probes
-		opts := coverage.Options{AllowMissed: h.opts.Missed, Merged: h.requested && h.set.JSON != ""}
+		opts := coverage.Options{AllowMissed: h.opts.Missed, Merged: h.requested && h.set.JSON != "", Shard: h.shard.Divided()}
 		h.sweep.Count.Probes = coverage.Check(h.t, h.sweep.Probes, opts, func(n notice.Notice) {
 			t := all.Add(n)
 			if !slices.Contains(pending, t) {

@@ -87,8 +87,8 @@ func TestFaultFreeProfileNeedsNoFault(t *testing.T) {
 func TestProfileThatCannotApply(t *testing.T) {
 	child.RunEnv(t, "idle hosts", []string{"DST_PROFILE=linez"}).
 		Has(t, `DST_PROFILE=linez: expected a profile of Chaos, found "linez"; use one of these:`, "lines         for races")
-	child.Run(t, "only loss", "-dst.profile=lines").Passes(t).Says(t, `Chaos used the profile "mixed", since "lines" needs a Go program`)
-	child.Run(t, "idle hosts", "-dst.profile=disk-errors").Passes(t).Says(t, `"disk-errors" needs a target that uses its disk`)
+	child.Run(t, "only loss", "-dst.profile=lines").Passes(t).Says(t, `the profile "lines" had no effect, since it needs a Go program`, `used "mixed" instead`)
+	child.Run(t, "idle hosts", "-dst.profile=disk-errors").Passes(t).Says(t, `"disk-errors" had no effect, since it needs a target that uses its disk`)
 	child.Run(t, "no chaos", "-dst.profile=lines").Passes(t).Says(t, "the test did not call World.Chaos")
 	child.Run(t, "idle hosts", "-dst.profile=crashes").Passes(t).HasNot(t, "profile")
 }

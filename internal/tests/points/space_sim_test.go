@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
@@ -97,25 +96,26 @@ func TestImpossibleFullDiskIsReported(t *testing.T) {
 	child.Run(t, "needs-no-space").Has(t, "no space left", "ext4 would not fail")
 }
 
-func TestFullDiskWithoutEffectIsReported(t *testing.T) {
-	appends := func(size int, kinds dst.Kinds) func(*dst.World) {
-		return func(w *dst.World) {
-			w.Host("a", func() error {
-				f, err := os.Create("/log")
-				for err == nil {
-					_, _ = f.Write(make([]byte, size))
-					time.Sleep(100 * time.Millisecond)
-				}
-				return err
-			})
-			time.Sleep(time.Second)
-			w.Chaos(dst.Chaos{Kinds: kinds, Until: 10 * time.Second}).Wait()
+func init() {
+	for name, size := range map[string]int{"small appends": 8, "large appends": 1000} {
+		child.Tests[name] = func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				w.Host("a", func() error {
+					f, err := os.Create("/log")
+					for err == nil {
+						_, _ = f.Write(make([]byte, size))
+						time.Sleep(100 * time.Millisecond)
+					}
+					return err
+				})
+				time.Sleep(time.Second)
+				w.Chaos(dst.Chaos{Kinds: dst.FullDisks, Until: 10 * time.Second}).Wait()
+			}, dst.AllowMissed())
 		}
 	}
-	t.Run("small", func(t *testing.T) {
-		testbin.ExpectNotice(t, "FullDisks could fail no write")
-		dst.Run(t, appends(8, dst.FullDisks), dst.AllowMissed())
-	})
-	t.Run("large", func(t *testing.T) { dst.Run(t, appends(1000, dst.FullDisks)) })
-	t.Run("with EIO", func(t *testing.T) { dst.Run(t, appends(8, dst.FullDisks|dst.FailingDisks)) })
+}
+
+func TestFullDiskWithoutEffectIsReported(t *testing.T) {
+	child.Run(t, "small appends", "-dst.seeds=120").Passes(t).Says(t, "[starved]", "seeds: full disk")
+	child.Run(t, "large appends", "-dst.seeds=120").Passes(t).HasNot(t, "[starved]")
 }

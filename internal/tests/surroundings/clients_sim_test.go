@@ -179,6 +179,11 @@ func init() {
 	child.Tests["dead"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { w.Host("a.example.com").Clients(dst.Workload{}, refuse).Wait() }, dst.Seeds(1))
 	}
+	child.Tests["rarely called"] = func(t *testing.T) {
+		common := succeed
+		common.Weight = 100
+		dst.Run(t, func(w *dst.World) { w.Host("a").Clients(dst.Workload{}, common, refuse).Wait() })
+	}
 	child.Tests["half dead"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { w.Host("a").Clients(dst.Workload{}, succeed, refuse).Wait() })
 	}
@@ -193,5 +198,15 @@ func TestMinimizeOperations(t *testing.T) {
 
 func TestNoSuccessIsReported(t *testing.T) {
 	child.RunIn(t, t.TempDir(), "dead", []string{"DST_SHRINK=50s"}).Has(t, "no operation succeeded").Reports(t, "a.example.com")
-	child.Run(t, "half dead").Passes(t).Says(t, `operation "refuse" never succeeded in 5 seeds`).HasNot(t, `"succeed"`)
+}
+
+func TestOperationThatNeverSucceeds(t *testing.T) {
+	child.Run(t, "half dead").Has(t, `operation "refuse" never succeeded in 5 seeds`, "dst.AllowMissed").HasNot(t, `"succeed"`)
+	child.Run(t, "half dead", "-dst.seed=1").Passes(t).HasNot(t, "never succeeded")
+
+	// A few calls may all have bad luck.
+	child.Run(t, "rarely called").Passes(t).Says(t, "[operation-never-succeeds]")
+	child.Run(t, "rarely called", "-dst.seeds=200").Has(t, `operation "refuse" never succeeded`)
+
+	dst.Run(t, func(w *dst.World) { w.Host("a").Clients(dst.Workload{}, succeed, refuse).Wait() }, dst.AllowMissed())
 }
