@@ -60,7 +60,7 @@ var examples = []example{{
 }, {
 	appeal: "usual traffic", name: "as loud without faults",
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 60}}}),
-	want: under(trial.Terms{Quiet: hook.AllowNoise}), notice: notice.NotQuiet,
+	want: under(trial.Terms{Quiet: hook.AllowNoise}),
 }, {
 	appeal: "usual traffic", name: "the new cluster is as loud at times",
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{MaxPackets: 100}}}),

@@ -32,7 +32,6 @@ func usualTraffic(h *hearing) *trial.Input {
 	switch {
 	case seen.Packets <= usual.MaxPackets:
 	case seen.Packets <= 2*usual.Packets && seen.Bursts <= usual.MaxBursts:
-		h.setAside.Add(notice.NotQuiet.With("it does so without faults too, as when its messages grow with its data"))
 	default:
 		return nil
 	}
