@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/notice"
 )
 
 const (
@@ -78,11 +77,10 @@ func (c *Cluster[C]) patience() time.Duration {
 }
 
 // checkRunning returns an error if a node is down although there are no faults, and ends the seed if
-// it stays down. Before the faults it restarts such a node, which may have exited for want of a peer.
+// it stays down.
 func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]time.Duration) error {
 	now := c.w.Elapsed()
-	forming := c.beforeFaults()
-	if !forming && !c.faultsHaveEnded() {
+	if !c.beforeFaults() && !c.faultsHaveEnded() {
 		return nil
 	}
 	var down error
@@ -103,10 +101,6 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 			}
 			c.w.Fatalf("stopped node: %s does not stay up: %s", m.Name(), words)
 		}
-		if forming && !m.supervised.Load() && m.Err() != nil {
-			c.noticeExit(m, "while the cluster formed, and was restarted")
-			m.Restart()
-		}
 	}
 	return down
 }
@@ -125,16 +119,10 @@ func (c *Cluster[C]) abandon(m *member[C]) bool {
 		return false
 	}
 	c.w.Logf("cluster: going on without node %s, which does not start with its damaged files", m.Name())
-	c.noticeExit(m, "with damaged files, and the test went on without it")
 	m.Crash()
 	others := c.others(m)
 	c.current.Store(&others)
 	return true
-}
-
-// noticeExit reports an exit that the package has excused.
-func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
-	c.notice(notice.NodeExited, "last output of "+m.Name()+": "+m.lastWords(), circumstances)
 }
 
 func outputOf(h *dst.Host) []dst.Line {

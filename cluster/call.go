@@ -53,7 +53,6 @@ func (c *Cluster[C]) memberOf(n *Node) *member[C] {
 
 // call makes a call to the node, from the clients' host.
 func (m *member[C]) call(ctx context.Context, f request[C]) error {
-	m.calls.Add(1)
 	err := m.send(ctx, f)
 	if err == nil {
 		m.servedAt.Store(int64(m.w.Elapsed()))

@@ -1,14 +1,12 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/oracle"
 )
 
 // Membership replaces one node in half of the seeds, usually during the faults. It boots a new node,
@@ -16,8 +14,8 @@ import (
 // another one, and then stops that gracefully.
 //
 // Both calls may go to any member. They are retried until they succeed, so they must return nil if
-// the change has already taken place. In the seeds that make it before the faults, an error other than
-// [oracle.NotDone] gets a notice. The new node may exit until it has joined, and is restarted.
+// the change has already taken place. The new node may exit until it has joined, and is restarted. The
+// old one may exit once leave has been called.
 //
 // With [dst.Chaos.LostDisks], a node that has lost its disk never runs again. Membership calls leave for
 // it, and then adds a new node.
@@ -67,8 +65,8 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 
 	// The wait for the node may have ended while it was down. Its restart policy applies only to
 	// later exits, so nothing else would bring it back.
-	if !c.former && m.Err() != nil {
-		c.restartAfterExit(m)
+	if !c.former {
+		m.restartIfFailed()
 	}
 }
 
@@ -83,7 +81,7 @@ func (c *Cluster[C]) admit(m *member[C], join func(context.Context, C, *Node) er
 		c.boot(m)
 	}()
 	c.awaitChange("a new node joins", m, join)
-	m.joinedAt.Store(int64(c.w.Elapsed()))
+	m.endExcuse()
 	<-booted
 	c.connect(m)
 
@@ -107,77 +105,64 @@ func (c *Cluster[C]) remove(m *member[C], leave func(context.Context, C, *Node) 
 	if m.Running() && !c.former {
 		m.supervised.Store(false)
 		m.Stop()
-		c.noticeStop(m, "after it had left")
+	} else {
+		m.acceptExit()
 	}
-	_ = m.Err() // see supervise
 	m.Boot(nil)
 }
 
-// noticeStop reports a graceful stop that has gone wrong. The faults may explain that.
-func (c *Cluster[C]) noticeStop(m *member[C], when string) {
-	if exit := m.simulator().Exit(); exit.Unclean {
-		c.notice(notice.NodeStop, "it "+exit.Text, when)
-	}
-}
-
-// supervise restarts the node whenever it exits, until end is called. Unlike dst.RestartAlways, it
-// accepts a crash loop: a program may refuse to run while it is not a member. A call of Err makes the
-// test responsible for an exit.
+// supervise restarts the node whenever it fails, until end is called. It also accepts the exits, unless
+// endExcuse has been called: a program may refuse to run while it is not a member.
 func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
-	m.RestartPolicy(dst.RestartNever)
+	m.RestartPolicy(dst.RestartNever) // RestartAlways would not accept a crash loop
+	m.excusedUntil.Store(math.MaxInt64)
 	m.supervised.Store(true)
 	go func() {
 		for pause := time.Second; m.supervised.Load(); sleep(pause) {
-			if m.Err() == nil {
-				continue
+			if m.restartIfFailed() {
+				pause = min(pause+time.Second, revivalDelay)
 			}
-			c.restartAfterExit(m)
-			pause = min(pause+time.Second, revivalDelay)
 		}
 	}()
 	return func() {
-		_ = m.Err() // a failure may have ended the seed
+		m.acceptExit() // a failure may have ended the seed
+		m.endExcuse()
 		m.supervised.Store(false)
-		m.RestartPolicy(dst.RestartOnFailure)
 	}
 }
 
-// restartAfterExit restarts a node that has exited under supervise.
-func (c *Cluster[C]) restartAfterExit(m *member[C]) {
-	joinedAt := time.Duration(m.joinedAt.Load())
-	if joinedAt != 0 && m.simulator().Exit().At > joinedAt {
-		c.noticeExitAfterJoin(m)
+// endExcuse leaves the node's further exits to the rules for every host.
+func (m *member[C]) endExcuse() {
+	m.excusedUntil.CompareAndSwap(math.MaxInt64, int64(m.w.Elapsed()))
+	m.RestartPolicy(dst.RestartOnFailure)
+}
+
+// acceptExit accepts the node's last exit if supervise excuses it.
+func (m *member[C]) acceptExit() {
+	if m.simulator().Exit().At <= time.Duration(m.excusedUntil.Load()) {
+		_ = m.Err()
 	}
+}
+
+func (m *member[C]) restartIfFailed() (restarted bool) {
+	if m.Running() || !m.simulator().Exit().Failed {
+		return false
+	}
+	m.acceptExit()
 	m.Restart()
-}
-
-func (c *Cluster[C]) noticeExitAfterJoin(m *member[C]) {
-	hadDiskError := !c.former && !c.beforeFaults() && c.faults.Load().Excuses(m.Host)
-	if !hadDiskError {
-		c.noticeExit(m, "after it had joined, and was restarted")
-	}
+	return true
 }
 
 // awaitChange calls change for a node, through each of the members in turn, until it succeeds.
 func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.Context, C, *Node) error) {
 	attempts := 0
-	var unexplained error
 	c.await(goal, c.others(m), func() error {
 		attempts++
 		first := attempts
-		ownCalls := m.calls.Load()
-		err := c.driver().attempt(func(ctx context.Context) error {
+		return c.driver().attempt(func(ctx context.Context) error {
 			return c.Call(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
 		})
-		removesItself := m.calls.Load() > ownCalls // it may stop before it responds
-		if c.beforeFaults() && !removesItself && !oracle.IsNotDone(err) {
-			unexplained = cmp.Or(unexplained, err)
-		}
-		return err
 	})
-	if unexplained != nil {
-		c.notice(notice.MembershipRetried, unexplained.Error(), goal)
-	}
 }
 
 // upgrade makes a rolling upgrade, which takes until the end of the faults.
@@ -202,7 +187,6 @@ func (c *Cluster[C]) upgrade(until time.Duration) {
 			c.settle("during the upgrade, ", members)
 		}
 		members[i].Upgrade(c.spec.Upgrade)
-		c.noticeStop(members[i], "for its upgrade")
 		c.makeUpForLoad()
 	}
 }
@@ -217,9 +201,6 @@ func (c *Cluster[C]) makeUpForLoad() {
 	late := c.w.Elapsed() - time.Duration(c.loadStart.Load()) - c.spec.Load.Until
 	if late < 0 || c.former || !c.hasAllNodes() {
 		return
-	}
-	if late >= upgradePatience && c.ready() != nil {
-		c.notice(notice.LateUpgrade, "")
 	}
 	c.settle("during the upgrade, ", c.members())
 	load := c.spec.Load

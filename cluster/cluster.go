@@ -57,13 +57,12 @@ type member[C any] struct {
 
 	beganAsFollower bool // it refused a write before the faults
 
-	supervised atomic.Bool  // it is joining or leaving, and may exit
-	joinedAt   atomic.Int64 // when Membership has added it, or 0
-	absent     atomic.Bool  // an experiment has taken it out of service
-	retired    atomic.Bool  // see Cluster.retired
-	applies    atomic.Bool  // it has reported a command to the model of Machine
-	calls      atomic.Int64 // that were made to it
-	servedAt   atomic.Int64 // when a call to it last succeeded, or 0
+	supervised   atomic.Bool  // it is joining or leaving
+	excusedUntil atomic.Int64 // see supervise
+	absent       atomic.Bool  // an experiment has taken it out of service
+	retired      atomic.Bool  // see Cluster.retired
+	applies      atomic.Bool  // it has reported a command to the model of Machine
+	servedAt     atomic.Int64 // when a call to it last succeeded, or 0
 
 	restarts atomic.Int64 // how often its process has ended
 	readyAt  atomic.Int64 // the value of restarts when it last caught up

@@ -50,9 +50,11 @@ func (c *Cluster[C]) spareNodes() int {
 }
 
 // checkFailover checks, in a third of the seeds, that the cluster works without a minority of its
-// nodes. If followers refuse all calls, nothing else shows that they have the data.
+// nodes. If followers refuse all calls, nothing else shows that they have the data. If they get no
+// packets either, every seed checks that they can replace the leader.
 func (c *Cluster[C]) checkFailover() {
-	if c.former || !c.profile.failsOver {
+	hasStrangers := slices.ContainsFunc(c.unproven(), c.isIsolated)
+	if c.former || !c.profile.failsOver && !hasStrangers {
 		return
 	}
 	random := c.w.Stream("cluster failover")
@@ -67,7 +69,7 @@ func (c *Cluster[C]) checkFailover() {
 	how := outages[random.IntN(len(outages))]
 	nodes := c.targets()
 	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	if random.IntN(2) == 1 { // the node that has served last is probably the leader
+	if random.IntN(2) == 1 || hasStrangers { // the node that has served last is probably the leader
 		slices.SortStableFunc(nodes, byLastCall)
 		slices.Reverse(nodes)
 	}
@@ -77,15 +79,16 @@ func (c *Cluster[C]) checkFailover() {
 	if stall == nil {
 		return
 	}
-	detail := "no progress without " + names(absent)
-	if !c.spec.Quorum {
-		c.notice(notice.NodesUnproven, detail)
-		return
+	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
+		c.w.Fatalf("some nodes have never joined the cluster: they refuse all calls, and get no packet from it\nwith %s %s: %v",
+			names(absent), how.state, stall)
 	}
-	if reason := c.ruleOutFixedLeader(absent, groups[1:], how); reason != "" {
-		c.w.Fatalf("failover violated: a majority makes no progress\nwith %s %s: %v\n%s", names(absent), how.state, stall, reason)
+	if c.spec.Quorum {
+		if reason := c.ruleOutFixedLeader(absent, groups[1:], how); reason != "" {
+			c.w.Fatalf("failover violated: a majority makes no progress\nwith %s %s: %v\n%s", names(absent), how.state, stall, reason)
+		}
 	}
-	c.notice(notice.NoFailover, detail)
+	c.notice(notice.NoFailover, "no progress without "+names(absent))
 }
 
 // outageGroups divides nodes into those that may be absent together. If Chaos counts zones, each group is
@@ -107,9 +110,6 @@ func (c *Cluster[C]) outageGroups(nodes []*member[C], size int) (groups [][]*mem
 // ruleOutFixedLeader returns why a fixed leader cannot explain that the cluster has stopped without some
 // nodes, or "". Such a service works without the others, and never without these.
 func (c *Cluster[C]) ruleOutFixedLeader(absent []*member[C], others [][]*member[C], how outage) string {
-	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
-		return "some nodes have never joined the cluster: they refuse all calls, and get no packet from it"
-	}
 	const advice = "; one of the remaining nodes may not take part, or the service needs a lower Chaos.Down"
 	mayBeLeader := func(m *member[C]) bool { return !m.beganAsFollower }
 	if c.spec.Chaos.Degraded {
@@ -172,13 +172,6 @@ func (c *Cluster[C]) isIsolated(m *member[C]) bool {
 		}
 		return network.Counters(host, m.Name()).Delivered > 0
 	})
-}
-
-// noticeStrangers gives a notice if nothing suggests that some node belongs to the cluster.
-func (c *Cluster[C]) noticeStrangers() {
-	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
-		c.notice(notice.NodesNeverJoined, "")
-	}
 }
 
 // names returns a phrase such as "nodes a, c".

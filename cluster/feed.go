@@ -26,8 +26,8 @@ import (
 // [Spec.Load], once the faults have healed.
 //
 // Both have to serve the revisions that no client has compacted. For one that the store has discarded by
-// itself, they return [oracle.NotDone]. Another error gets a notice, or fails the seed if the revision
-// is recent.
+// itself, they return [oracle.NotDone]. Another lasting error fails the seed. If list never serves an
+// earlier revision, even before the faults, snapshot reads are not checked.
 //
 // Compact, which may be nil, discards the history before a revision.
 func Feed[C any](

@@ -28,7 +28,9 @@ func (l *feedLoad[C]) checkHistory(m *Node) error {
 	if !l.Healed() {
 		err := insist(func() error { return l.listAt(m, recent) })
 		l.listsNoPast = l.listsNoPast || err != nil
-		l.noticeLack(notice.NoSnapshotReads, err)
+		if err != nil && !oracle.IsNotDone(err) {
+			l.notice(notice.NoSnapshotReads, err.Error())
+		}
 		return nil
 	}
 	if !l.listsNoPast {
@@ -39,8 +41,7 @@ func (l *feedLoad[C]) checkHistory(m *Node) error {
 	return l.checkOldHistory(m, last)
 }
 
-// checkOldHistory reads from the first write that no client has compacted. An error only gets a notice,
-// since a store may also discard history by itself.
+// checkOldHistory reads from the first write that no client has compacted.
 func (l *feedLoad[C]) checkOldHistory(m *Node, last int64) error {
 	oldest := func() int64 {
 		l.mu.Lock()
@@ -48,21 +49,24 @@ func (l *feedLoad[C]) checkOldHistory(m *Node, last int64) error {
 		return min(max(l.compacted, l.first), last)
 	}
 	if !l.listsNoPast {
-		l.noticeLack(notice.ListLacksHistory, insist(func() error { return l.listAt(m, oldest()) }))
+		err := insist(func() error { return l.listAt(m, oldest()) })
+		if err != nil && !oracle.IsNotDone(err) {
+			return lacksHistory("list", err)
+		}
 	}
 	err := insist(func() error { return l.replay(m, oldest(), last) })
-	if errors.Is(err, errSilent) {
+	switch {
+	case err == nil || oracle.IsNotDone(err):
+		return nil
+	case errors.Is(err, errSilent):
 		return err
 	}
-	l.noticeLack(notice.WatchLacksHistory, err)
-	return nil
+	return lacksHistory("watch", err)
 }
 
-// noticeLack gives a notice for an error that is no refusal.
-func (l *feedLoad[C]) noticeLack(kind *notice.Kind, err error) {
-	if err != nil && !oracle.IsNotDone(err) {
-		l.notice(kind, err.Error())
-	}
+func lacksHistory(call string, err error) error {
+	const advice = "if the store discards that history by design, return oracle.NotDone"
+	return fmt.Errorf("a %s fails at a revision that no client has compacted: %w\n%s", call, err, advice)
 }
 
 // insist repeats a read that fails, since the network may have lost one of its calls.

@@ -11,13 +11,12 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/oracle"
 )
 
 // LeaseCalls describes, for [Of], one lease or lock. [oracle.Lease] lists its guarantees. Each attempt
 // to acquire it has a new owner, whose later calls may go to any node. After the faults, the lease has to
-// become available again; an expiry that is over 30 seconds late gets a notice.
+// become available again, within twice its TTL and 30 seconds.
 type LeaseCalls[C any] struct {
 	// Acquire returns false if another owner has the lease, before ctx is done. The token is 0 if the
 	// service has none.
@@ -198,7 +197,7 @@ func (l *leaseLoad[C]) serve(n *Node) error {
 	return err
 }
 
-// timeExpiry returns poll with a notice if the lease outlasts its TTL by far. That breaks no guarantee.
+// timeExpiry returns poll with a check that the lease does not outlast its TTL by far.
 func (l *leaseLoad[C]) timeExpiry(poll func() error) func() error {
 	const grace = 30 * time.Second
 	var takenSince, takenFor time.Duration
@@ -211,7 +210,7 @@ func (l *leaseLoad[C]) timeExpiry(poll func() error) func() error {
 		case err != nil:
 			takenSince = 0
 		case l.calls.TTL > 0 && takenFor > 2*l.calls.TTL+grace:
-			l.notice(notice.LateExpiry, fmt.Sprint("it stayed taken for ", takenFor.Round(time.Second)))
+			l.w.Failf("expiry violated: after the faults, a lease with a TTL of %v stayed taken for %v", l.calls.TTL, takenFor.Round(time.Second))
 		}
 		return err
 	}

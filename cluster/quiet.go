@@ -171,7 +171,7 @@ func (c *Cluster[C]) awaitQuiet(limit traffic) {
 		case now.packets <= limit.packets:
 			return nil
 		case hasLoad && c.w.Elapsed()-start > c.spec.Load.Patience/2: // until then, TCP may deliver old calls
-			c.notice(notice.NotQuiet, counts, "other hosts keep sending to it")
+			c.notice(notice.WorkloadUndecided, "other hosts keep sending to the cluster, so it need not become quiet")
 			return nil
 		case !hasLoad && recent.grows(now.packets):
 			now.growing = true

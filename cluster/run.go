@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/notice"
 )
 
 // Run tests the cluster with the workloads, in these phases:
@@ -21,8 +20,8 @@ import (
 //  7. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
 //
 // Each wait lasts for [dst.Workload.Patience], and 20 minutes more after a black hole, on which TCP
-// gives up late. A node that has had a disk error, and keeps the cluster from recovering, is restarted
-// with a notice.
+// gives up late. A node that has had a disk error, and keeps the cluster from recovering, is restarted:
+// it may give up on that error, as it may exit.
 //
 // Run must be called from the test's body, once. It uses [dst.Host.OnDown] unless the service is
 // durable. It panics if the workloads have no operation.
@@ -39,7 +38,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	c.settle("the cluster forms, so that ", c.members())
 	c.learnWrites()
 	quiet := c.measureLimit()
-	if c.profile.unaided { // without faults, a retry has no excuse
+	if c.profile.unaided {
 		c.changeMembers()
 	}
 
@@ -75,7 +74,6 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 		c.verify("after a restart of all nodes, ")
 	}
 	c.conclude()
-	c.noticeStrangers()
 }
 
 // changeMembers runs the workloads that add and remove nodes.
@@ -129,8 +127,8 @@ func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 	}
 }
 
-// verify settles all nodes. An unaided seed first reads them, since a write can repair a loss. Some
-// correct services need one, though, so that is only a notice. After a black hole, time may explain it.
+// verify settles all nodes. In an unaided seed they first have to catch up without a write, which could
+// repair a loss. After a black hole, time may explain that they have not.
 func (c *Cluster[C]) verify(when string) {
 	var lag error
 	if c.profile.unaided && c.faults.Load().Count(dst.BlackHoles) == 0 {
@@ -142,7 +140,7 @@ func (c *Cluster[C]) verify(when string) {
 	}
 	c.settle(when, c.members())
 	if lag != nil && !errors.Is(lag, errSlow) {
-		c.notice(notice.IdleLag, lag.Error(), when)
+		c.w.Failf("%sthe nodes catch up only after a new write; until then: %v", when, lag)
 	}
 }
 

@@ -1,20 +1,14 @@
 package cluster
 
 import (
-	"cmp"
-
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/oracle"
 )
 
-const (
-	tcpGivesUp      = limit.TCPGivesUp
-	upgradePatience = hook.UpgradePatience
-)
+const tcpGivesUp = limit.TCPGivesUp
 
 // simulator returns the few things that the package needs beyond dst's exported API.
 func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
@@ -29,15 +23,6 @@ func (n *Node) sharesZone(other *Node) bool {
 // notice gives the test a notice, although the seed may pass. The details of a few seeds follow it.
 func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
 	c.simulator().Notice(kind, detail, args...)
-}
-
-// lastWords returns the message that explains the node's last exit.
-func (n *Node) lastWords() string {
-	var lines []string
-	for _, l := range n.Output() {
-		lines = append(lines, l.Text)
-	}
-	return cmp.Or(errlog.Reason(lines), "none")
 }
 
 // hasRestored reports whether a node has loaded a snapshot since its last command.

@@ -70,7 +70,7 @@ type Plan struct {
 	Write func(ctx context.Context, client int, value string) error
 
 	// Settle replaces the sequence of Write and CatchUp, for a wait that makes its own writes.
-	// Some seeds still call CatchUp first, to see whether the nodes catch up without a write.
+	// Some seeds still call CatchUp first: the nodes have to catch up without a write.
 	Settle func(nodes []*Node) (poll func() error)
 
 	// Begin is called when the clients start, and End after the last wait.

@@ -93,7 +93,7 @@ func TestUncheckedOracleFailsTheSweep(t *testing.T) {
 	// These run too few seeds to judge the test.
 	child.Run(t, "sometimes", "-dst.seed=3").Passes(t).HasNot(t, "the oracle")
 	child.Run(t, "unchecked", "-dst.seeds=3").Passes(t).Says(t, "[oracle-unchecked]")
-	child.Run(t, "unchecked", "-dst.seeds=20", "-dst.shard=1/2").Passes(t).Says(t, "[oracle-unchecked]")
+	child.Run(t, "unchecked", "-dst.seeds=20", "-dst.part=1/2").Passes(t).Says(t, "[oracle-unchecked]")
 
 	dst.Run(t, func(*dst.World) { oracle.NewRegister(0) }, dst.AllowMissed())
 }

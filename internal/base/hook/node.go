@@ -7,9 +7,6 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
-// UpgradePatience is how long dst.Host.Upgrade waits for other hosts once the faults have ended.
-const UpgradePatience = time.Minute
-
 // A Node is what package cluster needs of a dst.Host beyond its exported methods. They are called
 // outside kernel context.
 type Node interface {
@@ -55,9 +52,8 @@ type DiskGuard interface {
 
 // An Exit is the end of a process.
 type Exit struct {
-	At      time.Duration // since the world began
-	Text    string        // such as "exited with status 1"
-	Unclean bool          // it was being stopped, and has failed or outlasted its grace period
+	At     time.Duration // since the world began
+	Failed bool          // dst.Host.Err returns an error for it
 }
 
 // A Quiet says how a run treats the traffic of an idle cluster.

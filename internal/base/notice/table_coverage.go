@@ -1,10 +1,5 @@
 package notice
 
-const (
-	seeErrors = " (-v -dst.v=2 shows their errors)"
-	byDesign  = "; if the store discards that history by design, return oracle.NotDone"
-)
-
 // Tests that check little.
 var (
 	OperationNeverSucceeds = define("operation-never-succeeds", Doubt,
@@ -36,36 +31,14 @@ var (
 
 // Package cluster.
 var (
-	NodeExited = define("node-exited", Doubt,
-		"a node exited %s")
-	NodeStop = define("node-stop", Doubt,
-		"a node did not stop cleanly %s")
 	NodeRevived = define("node-revived", Doubt,
-		"after a disk error, the cluster worked only once a node was restarted, which is a bug unless that node gives up on purpose or recovers slowly")
-	NodesNeverJoined = define("nodes-never-joined", Doubt,
-		"some nodes refused every call and got no packet from a peer, so they may never have joined the cluster")
-	NodesUnproven = define("nodes-unproven", Doubt,
-		"the cluster does not fail over to the nodes that refuse every call, so nothing shows that they have the data; Log checks their replicas")
+		"a node was restarted after a disk error, which it may give up on, so its own recovery from that error is not checked")
 	NoFailover = define("no-failover", Doubt,
-		"the cluster does not fail over, as Quorum promises; Chaos.Degraded makes that a failure, and a service with a fixed leader sets Chaos.Down in place of Quorum")
-	MembershipRetried = define("membership-retried", Doubt,
-		"%s only when the call is retried, although there was no fault; if the service asks for that, return oracle.NotDone")
-	LateUpgrade = define("late-upgrade", Doubt,
-		"a node was upgraded over a minute after the faults; if a restarted node cannot show that it has caught up, set Chaos.Ready")
-	IdleLag = define("idle-lag", Doubt,
-		"%sthe nodes caught up only once there was a new write, so an idle cluster would stay behind")
-	NotQuiet = define("not-quiet", Doubt,
-		"the cluster stays busier than when it was new, but %s; if that is intended, set Spec.Noisy")
-	LateExpiry = define("late-expiry", Doubt,
-		"a lease that its owner had abandoned lasted far beyond LeaseCalls.TTL")
+		"the cluster does not fail over from one node, which is taken for a fixed leader, so nothing shows that the others could take over; Chaos.Degraded requires that they do")
 	WorkloadUndecided = define("workload-undecided", Doubt,
 		"a check reached no verdict, so part of the run is not judged")
 	S3Unsupported = define("store-unsupported", Doubt,
 		"%s does not implement a feature of S3, and responded with status 501")
 	NoSnapshotReads = define("no-snapshot-reads", Doubt,
-		"lists of earlier revisions fail, so snapshot reads are not checked"+byDesign)
-	ListLacksHistory = define("list-lacks-history", Doubt,
-		"a list fails at a revision that no client has compacted"+byDesign)
-	WatchLacksHistory = define("watch-lacks-history", Doubt,
-		"a watch fails on a backlog that no client has compacted"+byDesign)
+		"lists of earlier revisions fail, so snapshot reads are not checked; if the store has none, return oracle.NotDone")
 )

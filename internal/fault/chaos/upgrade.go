@@ -3,9 +3,11 @@ package chaos
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
+
+// upgradePatience is how long an upgrade waits for other hosts once the faults have ended.
+const upgradePatience = time.Minute
 
 // AwaitUpgrade blocks until the test may stop h without exceeding the limits. The host then counts
 // as down until it is ready again, and gets no process fault before its process ends, which the
@@ -15,7 +17,7 @@ func (e *Engine) AwaitUpgrade(h Host) {
 	for pause := time.Millisecond; ; pause = min(2*pause, 250*time.Millisecond) {
 		e.pollReady()
 		sched.Enter()
-		reserved := e.reserve(h, waited >= hook.UpgradePatience)
+		reserved := e.reserve(h, waited >= upgradePatience)
 		if e.stopped {
 			waited += pause
 		}

@@ -48,7 +48,6 @@ func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool
 }
 
 func TestNodeMayRefuseDamagedFiles(t *testing.T) {
-	testbin.ExpectNotice(t, "the test went on without it")
 	testbin.ExpectNotice(t, "kept failing with damaged files")
 	chaos := dst.Chaos{Kinds: dst.Crashes | dst.RottingDisks}
 	degraded := dst.Chaos{Kinds: chaos.Kinds, Degraded: true}

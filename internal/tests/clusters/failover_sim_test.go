@@ -14,10 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
-const (
-	noFailover = "does not fail over"
-	strangers  = "may never have joined"
-)
+const noFailover = "[no-failover]"
 
 func quorumSpec(size int) cluster.Spec[string] {
 	spec := idleSpec(size)
@@ -67,7 +64,6 @@ func TestFixedLeader(t *testing.T) {
 }
 
 func TestFollowersMustHaveJoined(t *testing.T) {
-	testbin.ExpectNotice(t, strangers)
 	run := func(elect func(w *dst.World, nodes []*cluster.Node) string) func(*dst.World) {
 		return func(w *dst.World) {
 			spec := quorumSpec(3)

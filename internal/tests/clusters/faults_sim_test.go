@@ -313,7 +313,7 @@ func TestNodeThatExits(t *testing.T) {
 			c.Run(ping(works))
 		}
 	}
-	t.Run("while the cluster forms", func(t *testing.T) { notices(t, "last output of c: no peer answers", exits(2)) })
+	t.Run("while the cluster forms", func(t *testing.T) { fails(t, "no peer answers", exits(1)) })
 	t.Run("always", func(t *testing.T) { fails(t, "no peer answers", exits(math.MaxInt64)) })
 	t.Run("with status 0", func(t *testing.T) {
 		fails(t, "stopped node: c does not stay up", func(w *dst.World) {
@@ -332,9 +332,17 @@ func TestNodeThatExits(t *testing.T) {
 }
 
 func TestLeaderOnly(t *testing.T) {
-	t.Run("passes", func(t *testing.T) {
-		testbin.ExpectNotice(t, strangers)
-		notices(t, noFailover, func(w *dst.World) { cluster.New(w, idleSpec(3)).Run(ping(onlyLeader)) })
+	t.Run("followers that have not joined", func(t *testing.T) {
+		body := func(w *dst.World) { cluster.New(w, idleSpec(3)).Run(ping(onlyLeader)) }
+		dst.Run(t, body, dst.Seeds(1), dst.ExpectFailure("never joined the cluster"))
+	})
+	t.Run("followers that hear from the leader", func(t *testing.T) {
+		notices(t, noFailover, func(w *dst.World) {
+			spec := design{leaderOnly: true}.library()
+			spec.Sizes = []int{3}
+			spec.Quorum = false
+			cluster.New(w, spec).Run(cluster.Map(put, get, nil))
+		})
 	})
 	t.Run("advises NotDone", func(t *testing.T) {
 		fails(t, "wrap the response of a follower with oracle.NotDone", func(w *dst.World) {

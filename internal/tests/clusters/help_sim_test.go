@@ -19,7 +19,7 @@ import (
 
 // Each of these tests plants a bug that something which the package does for the user would repair.
 
-const revived = "worked only once a node was restarted"
+const revived = "[node-revived]"
 
 func TestRevivalDoesNotHideADeadlock(t *testing.T) {
 	run := func(unlocks bool) func(*dst.World) {
@@ -92,7 +92,7 @@ func TestLateWriteDoesNotHideALag(t *testing.T) {
 			c.Run(cluster.Log(add, read))
 		}
 	}
-	t.Run("bug", func(t *testing.T) { notices(t, "only once there was a new write", run(false)) })
+	t.Run("bug", func(t *testing.T) { fails(t, "catch up only after a new write", run(false)) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run(true)) })
 }
 
@@ -173,9 +173,7 @@ func TestRestartDoesNotHideTheExitOfANewNode(t *testing.T) {
 			cluster.New(w, spec).Run(ping(gate), cluster.Membership(join, accept))
 		}
 	}
-	t.Run("bug", func(t *testing.T) {
-		notices(t, "no snapshot", run(2*time.Second))
-	})
+	t.Run("bug", func(t *testing.T) { fails(t, "no snapshot", run(2*time.Second)) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run(0)) })
 }
 
@@ -186,20 +184,34 @@ func (f closeFunc) Close() error { return f() }
 func TestNodeThatHasLeftStopsGracefully(t *testing.T) {
 	run := func(stop closeFunc) func(*dst.World) {
 		return func(w *dst.World) {
-			open := func(*cluster.Node) (closeFunc, error) { return stop, nil }
-			c := cluster.New(w, cluster.Spec[closeFunc]{Open: open, Load: shortLoad, Chaos: dst.Chaos{Kinds: dst.ClockDrift}})
-			c.Run(cluster.Op("ping", 1, func(context.Context, closeFunc) error { return nil }), cluster.Membership[closeFunc](accept, accept))
+			var hasLeft [6]atomic.Bool
+			open := func(n *cluster.Node) (closeFunc, error) {
+				return func() error {
+					if hasLeft[n.Index].Load() {
+						return stop()
+					}
+					return nil
+				}, nil
+			}
+			leave := func(_ context.Context, _ closeFunc, n *cluster.Node) error {
+				hasLeft[n.Index].Store(true)
+				return nil
+			}
+			load := shortLoad
+			load.Checks = dst.Stops
+			c := cluster.New(w, cluster.Spec[closeFunc]{Open: open, Load: load, Chaos: dst.Chaos{Kinds: dst.ClockDrift}})
+			c.Run(cluster.Op("ping", 1, func(context.Context, closeFunc) error { return nil }), cluster.Membership(accept, leave))
 		}
 	}
 	t.Run("panics", func(t *testing.T) { fails(t, "closed twice", run(func() error { panic("closed twice") })) })
-	t.Run("hangs", func(t *testing.T) { notices(t, "it outlasted SIGTERM", run(idle)) })
+	t.Run("hangs", func(t *testing.T) { fails(t, "did not stop cleanly", run(idle)) })
 	t.Run("exits", func(t *testing.T) {
-		notices(t, "it exited with status 1", run(func() error {
+		fails(t, "status 1", run(func() error {
 			log.Fatal("close failed")
 			return nil
 		}))
 	})
-	t.Run("fails", func(t *testing.T) { notices(t, errDown.Error(), run(func() error { return errDown })) })
+	t.Run("fails", func(t *testing.T) { fails(t, errDown.Error(), run(func() error { return errDown })) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run(func() error { return nil })) })
 }
 
@@ -243,22 +255,17 @@ func TestLastUpgradeDoesNotHideIncompatibleVersions(t *testing.T) {
 	t.Run("twin", func(t *testing.T) { sweep(t, run(true)) })
 }
 
-func TestRetryDoesNotHideAFailedChange(t *testing.T) {
-	// A leave fails at its first attempt. The twin says that the caller should try again.
-	run := func(first error) func(*dst.World) {
-		return func(w *dst.World) {
-			var tried sync.Map
-			change := func(_ context.Context, _ string, n *cluster.Node) error {
-				if _, again := tried.LoadOrStore(n, true); again {
-					return nil
-				}
-				return first
+func TestFailedChangeIsRetried(t *testing.T) {
+	sweep(t, func(w *dst.World) {
+		var tried sync.Map
+		change := func(_ context.Context, _ string, n *cluster.Node) error {
+			if _, again := tried.LoadOrStore(n, true); again {
+				return nil
 			}
-			cluster.New(w, idleSpec(3)).Run(ping(works), cluster.Membership(accept, change))
+			return errDown
 		}
-	}
-	t.Run("bug", func(t *testing.T) { notices(t, "only when the call is retried", run(errDown)) })
-	t.Run("twin", func(t *testing.T) { sweep(t, run(errRefused)) })
+		cluster.New(w, idleSpec(3)).Run(ping(works), cluster.Membership(change, change))
+	})
 }
 
 func TestNewNodeMayExitUntilItHasJoined(t *testing.T) {

@@ -57,8 +57,8 @@ func TestFeedChecksHistory(t *testing.T) {
 		{"no backlog", shortMemory{all, 0, 0, errDown}, "does not deliver revision", ""},
 		{"silent on a backlog", shortMemory{all, 10, 0, nil}, "open, but silent", ""},
 		{"no lists", shortMemory{0, all, 0, errDown}, "", "snapshot reads are not checked"},
-		{"no old lists", shortMemory{10, all, 0, errDown}, "", "a list fails at a revision"},
-		{"no long backlog", shortMemory{all, 10, 0, errDown}, "", "a watch fails on a backlog"},
+		{"no old lists", shortMemory{10, all, 0, errDown}, "a list fails at a revision that no client", ""},
+		{"no long backlog", shortMemory{all, 10, 0, errDown}, "a watch fails at a revision that no client", ""},
 		{"discards history", shortMemory{1, 1, 0, errRefused}, "", ""},
 		{"refuses lists", shortMemory{0, all, 0, errRefused}, "", ""},
 	} {

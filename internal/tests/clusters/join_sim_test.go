@@ -15,7 +15,6 @@ import (
 // The wait for a new node may end while it is down, since CatchUp need not read it during the faults.
 func TestNewNodeRestartsAfterADiskError(t *testing.T) {
 	testbin.ExpectNotice(t, "[exit-on-bad-disk]")
-	testbin.ExpectNotice(t, "[nodes-never-joined]") // the load may end before the new node opens
 	sweep(t, func(w *dst.World) {
 		open := func(n *cluster.Node) (string, error) {
 			for range 200 { // long enough for a fault to begin

@@ -67,12 +67,10 @@ func TestNarrowedMixHidesNoDivergence(t *testing.T) {
 	try("after a crash", run(false, true, false))
 	try("edit needs a put", run(true, true, false))
 	t.Run("without faults", func(t *testing.T) {
-		testbin.ExpectNotice(t, "[nodes-never-joined]")
 		testbin.ExpectNotice(t, "[stuck-after-mix]")
 		dst.Run(t, run(false, false, false), dst.Seeds(40))
 	})
 	t.Run("until the next put", func(t *testing.T) {
-		testbin.ExpectNotice(t, "[nodes-never-joined]")
 		testbin.ExpectNotice(t, `"edit" cannot be checked`)
 		dst.Run(t, run(false, false, true), dst.Seeds(40))
 	})

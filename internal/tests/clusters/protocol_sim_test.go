@@ -254,6 +254,6 @@ func TestQuiet(t *testing.T) {
 		}))
 	})
 	t.Run("in proportion to the data", func(t *testing.T) {
-		notices(t, "[not-quiet]", storm(replicaDesign{packetPerKey: true}.spec(), func(*replica) {}))
+		sweep(t, storm(replicaDesign{packetPerKey: true}.spec(), func(*replica) {}))
 	})
 }

@@ -127,7 +127,7 @@ func TestWorkloadTwins(t *testing.T) {
 }
 
 func TestLateExpiry(t *testing.T) {
-	notices(t, "[late-expiry]", onService((*service).leaseLoad)(expiresLate, dst.Stalls))
+	fails(t, "expiry violated", onService((*service).leaseLoad)(expiresLate, dst.Stalls))
 }
 
 func TestPromisesThatAreTooStrong(t *testing.T) {
