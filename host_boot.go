@@ -242,8 +242,7 @@ func (h *Host) end(e life.Ending) {
 	if b.Verdict.Seed == life.Fails && e.Cause != life.Panicked { // a panic has failed as of its beginning
 		w.status.fail(*e.Failure)
 	}
-	unclean := e.Cause == life.Overdue || failed && e.Signal != h.server.StopSignal
-	h.lastExit = hook.Exit{At: w.sw.Elapsed(), Text: e.Text, Unclean: unclean && b.Stopping}
+	h.lastExit = hook.Exit{At: w.sw.Elapsed(), Failed: b.err() != nil}
 	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
 		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
 	}
