@@ -32,9 +32,9 @@ var (
 // Package cluster.
 var (
 	NodeRevived = define("node-revived", Doubt,
-		"a node was restarted after a disk error, which it may give up on, so its own recovery from that error is not checked")
+		"a node may give up after a disk error, so it was restarted, and its own recovery from that error is not checked")
 	NoFailover = define("no-failover", Doubt,
-		"the cluster does not fail over from one node, which is taken for a fixed leader, so nothing shows that the others could take over; Chaos.Degraded requires that they do")
+		"the cluster does not fail over from one node, which counts as a fixed leader, so failover is not checked; Chaos.Degraded requires it")
 	WorkloadUndecided = define("workload-undecided", Doubt,
 		"a check reached no verdict, so part of the run is not judged")
 	S3Unsupported = define("store-unsupported", Doubt,
