@@ -22,12 +22,13 @@ const (
 	Chaos      // World.Chaos was called; true if it injected a fault
 	Operation  // an operation of Host.Clients ran; true if it succeeded
 	Program    // the site is an argument of dst.Main that a host ran
-	Workload   // the site is a host of Host.Clients; true unless its operations mostly failed
+	Workload   // the site is a host of Host.Clients; true unless nearly all operations failed
 
 	Oracle      // the site is where an oracle was created; true if the test checked it
 	OracleCheck // likewise, for one that it checked; true if that had something to judge
 
 	Experiment // the site is a part of a ready-made check that the run came to; true if it made it
+	Progress   // the site is a host of Host.Clients; true unless its operations failed most of the time
 	FailsOften // the site is an operation of Host.Clients that has failed many times in the run
 
 	Fault   // the site is a kind of Chaos that could apply; true if it took effect
@@ -39,7 +40,7 @@ const (
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck", "Experiment", "FailsOften", "Fault", "Turn", "Profile", "Method"}[k]
+		"Oracle", "OracleCheck", "Experiment", "Progress", "FailsOften", "Fault", "Turn", "Profile", "Method"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -7,7 +7,7 @@ var (
 	MethodsNeverSucceed = define("methods-never-succeed", Doubt,
 		"%d of %s never succeeded in %d seeds, so little of their code was tested: %s; add arguments that work to API.Examples, and calibrate again")
 	WorkloadFails = define("workload-fails", Doubt,
-		"in %d of %s, the operations of Host.Clients on %v failed nine times in ten, or failed for over three quarters of the time, so the test checked little; "+
+		"in %d of %s, 90%% or more of the operations of Host.Clients on %v failed, or they failed for over three quarters of the time, so the test checked little; "+
 			"-v -dst.v=2 shows their errors; if the service is slow to recover from faults, raise the Until of the workload and of Chaos")
 	OracleUnchecked = define("oracle-unchecked", Doubt,
 		"the oracle at %s checked nothing in %d seeds: %s")

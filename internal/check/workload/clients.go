@@ -192,8 +192,8 @@ func (w *Checker) checkWorkloads() {
 		// Without any success the seed fails, unless one of Recovers has vouched for the workload.
 		exempt := c.goodTurns == 0 && (c.load.Checks&Recovers == 0 || c.badTurns == 0)
 		works := c.badTurns < 9*c.goodTurns
-		starves := works && c.starves() && w.faults > 0
-		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, works && !starves || exempt)
+		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, works || exempt)
+		w.Probe(trial.Site{Kind: probing.Progress, Name: c.h.String()}, !works || !c.starves() || w.faults == 0)
 		for _, op := range c.ops {
 			if op.failed >= manyFailures {
 				w.Probe(trial.Site{Kind: probing.FailsOften, Name: op.Name}, true)

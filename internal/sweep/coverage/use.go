@@ -42,7 +42,7 @@ func checkUse(t *testing.T, all trial.Tallies, opts Options, warn func(notice.No
 			if n.Good == 0 {
 				failing = append(failing, n.Name)
 			}
-		case probing.Workload:
+		case probing.Workload, probing.Progress:
 			if bad := n.Reached - n.Good; bad > n.Good {
 				warn(notice.WorkloadFails.With(bad, text.Count(n.Reached, "seed"), notice.Host(n.Name)))
 			}
