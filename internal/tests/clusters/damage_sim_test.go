@@ -48,7 +48,7 @@ func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool
 }
 
 func TestNodeMayRefuseDamagedFiles(t *testing.T) {
-	testbin.ExpectNotice(t, "kept failing with damaged files")
+	testbin.ExpectNotice(t, "[exit-on-bad-disk]")
 	chaos := dst.Chaos{Kinds: dst.Crashes | dst.RottingDisks}
 	degraded := dst.Chaos{Kinds: chaos.Kinds, Degraded: true}
 	t.Run("happens", func(t *testing.T) {
@@ -62,7 +62,7 @@ func TestNodeMayRefuseDamagedFiles(t *testing.T) {
 	})
 	t.Run("bug", func(t *testing.T) {
 		refusesAll := func(string) bool { return false }
-		fails(t, "stay up|come back|succeeded", func(w *dst.World) { refuseDamage(w, chaos, refusesAll) })
+		fails(t, "stay up|come back|succeeded|exit status 1", func(w *dst.World) { refuseDamage(w, chaos, refusesAll) })
 	})
 }
 

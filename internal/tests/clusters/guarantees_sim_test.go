@@ -131,7 +131,6 @@ func TestTwins(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs many seeds")
 	}
-	t.Setenv("DST_NOTICES", "slow-recovery=hide") // a watch of this store has no keepalive
 	all := []storeLoad{mapLoad, feedLoad, logLoad}
 	for _, c := range []struct {
 		name string

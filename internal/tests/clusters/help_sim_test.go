@@ -204,7 +204,7 @@ func TestNodeThatHasLeftStopsGracefully(t *testing.T) {
 		}
 	}
 	t.Run("panics", func(t *testing.T) { fails(t, "closed twice", run(func() error { panic("closed twice") })) })
-	t.Run("hangs", func(t *testing.T) { fails(t, "did not stop cleanly", run(idle)) })
+	t.Run("hangs", func(t *testing.T) { fails(t, "still running 10s after SIGTERM", run(idle)) })
 	t.Run("exits", func(t *testing.T) {
 		fails(t, "status 1", run(func() error {
 			log.Fatal("close failed")

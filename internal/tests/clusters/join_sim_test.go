@@ -9,12 +9,10 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // The wait for a new node may end while it is down, since CatchUp need not read it during the faults.
 func TestNewNodeRestartsAfterADiskError(t *testing.T) {
-	testbin.ExpectNotice(t, "[exit-on-bad-disk]")
 	sweep(t, func(w *dst.World) {
 		open := func(n *cluster.Node) (string, error) {
 			for range 200 { // long enough for a fault to begin

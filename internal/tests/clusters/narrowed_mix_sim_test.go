@@ -11,7 +11,6 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // The replicas diverge after 30 edits in a row, which only a narrowed mix reaches.
@@ -66,12 +65,6 @@ func TestNarrowedMixHidesNoDivergence(t *testing.T) {
 	}
 	try("after a crash", run(false, true, false))
 	try("edit needs a put", run(true, true, false))
-	t.Run("without faults", func(t *testing.T) {
-		testbin.ExpectNotice(t, "[stuck-after-mix]")
-		dst.Run(t, run(false, false, false), dst.Seeds(40))
-	})
-	t.Run("until the next put", func(t *testing.T) {
-		testbin.ExpectNotice(t, `"edit" cannot be checked`)
-		dst.Run(t, run(false, false, true), dst.Seeds(40))
-	})
+	try("without faults", run(false, false, false))
+	t.Run("until the next put", func(t *testing.T) { dst.Run(t, run(false, false, true), dst.Seeds(40)) })
 }
