@@ -75,8 +75,11 @@ func LocateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 	f.Name = event.Spin
 	f.Host = host
 	f.Place = f.Stack[0]
-	f.Former = f.Message
 	f.Message += fmt.Sprintf(" %s (%v)", f.Place.Func(), f.Place)
+
+	// Baselines and saved failures identify a spin by these words.
+	f.Brief = strings.Replace(f.Message, "of CPU time", "of real time", 1)
+	f.Former = f.Brief
 	f.Message += "; if the computation is finite, allow it with " + ownLimit
 	return f
 }

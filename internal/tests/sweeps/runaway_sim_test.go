@@ -19,8 +19,8 @@ const (
 	longTimeout = "-test.timeout=9m"
 )
 
-// afterCrashes runs a store that calls resume with the number of its earlier crashes. The first five
-// seeds have none.
+// afterCrashes runs a store that calls resume with the number of its earlier crashes. The first
+// five seeds have none.
 func afterCrashes(resume func(crashes int) error) func(*testing.T) {
 	main := func() error {
 		boots, _ := os.ReadFile("/boots") // it is missing at first
