@@ -41,6 +41,12 @@ var TestBuild = func() *debug.BuildInfo {
 // SwapTag is the build tag that swaps imports for the drop-in packages, in that build alone.
 const SwapTag = "dstswap"
 
+// SwappedTag is the tag that the dst command adds when it has done so.
+const SwappedTag = "dstswapped"
+
+// HasTag reports whether the test binary was built with a tag.
+func HasTag(tag string) bool { return slices.Contains(strings.Split(Setting("-tags"), ","), tag) }
+
 // Setting returns the value of a setting of [TestBuild], or "".
 func Setting(key string) string {
 	for _, s := range TestBuild.Settings {

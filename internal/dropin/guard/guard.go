@@ -2,9 +2,6 @@
 package guard
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/sched"
 )
@@ -17,6 +14,5 @@ func Refuses() bool {
 		return !sched.OnHost()
 	}
 	// With a build constraint, the tag would cause the whole simulator to be compiled again.
-	tags := strings.Split(linked.Setting("-tags"), ",")
-	return !slices.Contains(tags, linked.SwapTag)
+	return !linked.HasTag(linked.SwapTag)
 }

@@ -17,11 +17,8 @@ import (
 // Swap is a [gocmd.Wrapper] that swaps imports if the command has [linked.SwapTag]. It covers the
 // packages of the command itself, since only the linker knows its programs.
 func Swap(inv *gocmd.Invocation, stderr io.Writer, run func(flags, env []string) error) error {
-	if usesOverlay(inv) {
-		return runSwapped(inv, run)
-	}
 	if hasSwapTag(inv) {
-		_, _ = fmt.Fprintf(stderr, "dst: the tag %s is ignored, since Go's coverage tool does not read overlays\n", linked.SwapTag) // only advice
+		return runSwapped(inv, run)
 	}
 	err := run(nil, nil)
 	if errors.Is(err, gocmd.ExitCode(1)) && !gocmd.Interrupted() {
@@ -32,6 +29,10 @@ func Swap(inv *gocmd.Invocation, stderr io.Writer, run func(flags, env []string)
 
 // runSwapped calls run with an overlay that swaps the imports of a command's packages.
 func runSwapped(inv *gocmd.Invocation, run func(flags, env []string) error) error {
+	if inv.Covers() {
+		return fmt.Errorf("expected the tag %s or coverage, found both: Go's coverage tool reads the unswapped files, which can reach the real machine; "+
+			"measure coverage in a separate run, or swap in files with dstrewrite swap -w", linked.SwapTag)
+	}
 	b, err := newBuilder(inv)
 	if err != nil {
 		return err
@@ -42,7 +43,7 @@ func runSwapped(inv *gocmd.Invocation, run func(flags, env []string) error) erro
 		return err
 	}
 	c.dir, c.env = inv.Dir, append(c.env, "PWD="+inv.Dir) // the patterns are relative to it
-	flags := slices.Clone(c.flags)
+	flags := append(slices.Clone(c.flags), "-tags="+strings.Join(append(tagsOf(inv), linked.SwappedTag), ","))
 	c.flags = append(c.flags, inv.Flags.Args("tags", "race", "asan", "msan")...)
 	if err := b.swapImports(c, patternsOf(inv), "-test"); err != nil {
 		return err
@@ -81,11 +82,8 @@ func tagsOf(inv *gocmd.Invocation) []string {
 
 func hasSwapTag(inv *gocmd.Invocation) bool { return slices.Contains(tagsOf(inv), linked.SwapTag) }
 
-// usesOverlay reports whether a command asks for the swap, and can have it.
-func usesOverlay(inv *gocmd.Invocation) bool { return hasSwapTag(inv) && !inv.Covers() }
-
 // swaps reports whether the imports of a source are swapped in this build.
-func (b *builder) swaps(s source) bool { return s.version == "" && usesOverlay(b.parent) }
+func (b *builder) swaps(s source) bool { return s.version == "" && hasSwapTag(b.parent) }
 
 // isEditable reports whether a directory has the user's own code, and not a copy of a dependency.
 func (b *builder) isEditable(dir string) bool {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/setting"
 )
@@ -129,7 +130,7 @@ func goTest() string {
 		command = rerun.Default
 	}
 	tags := slices.DeleteFunc(strings.Split(BuildSetting("-tags"), ","), func(tag string) bool {
-		return slices.Contains([]string{"dst", "dstsim", "netgo", "osusergo", ""}, tag)
+		return slices.Contains([]string{"dst", "dstsim", "netgo", "osusergo", linked.SwappedTag, ""}, tag)
 	})
 	switch {
 	case tagged():
