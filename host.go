@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/journal"
@@ -196,6 +197,7 @@ func (h *Host) Env(vars ...string) *Host {
 			h.env = map[string]string{}
 		}
 		h.env[key] = value
+		secret.AddVariables(v)
 		if p := h.m.Process(); p != nil {
 			p.Env()[key] = value
 		}
@@ -211,6 +213,7 @@ func (h *Host) Args(args ...string) *Host {
 	sched.Enter()
 	defer sched.Leave()
 	h.args = append([]string{}, args...)
+	secret.AddArguments(args[min(1, len(args)):]...)
 	if p := h.m.Process(); p != nil && len(args) > 0 && (h.current.pkg == nil || len(h.current.pkg.args) == 0) {
 		p.SetArgs(h.args)
 	}

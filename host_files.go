@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/kernel/image"
@@ -100,6 +101,7 @@ func (h *Host) copyFile(from, to string, info fs.FileInfo) error {
 	if err != nil {
 		return err
 	}
+	secret.AddFile(from, data)
 	if info.Mode()&0o100 != 0 {
 		return h.writeFile(to, data, 0o755)
 	}

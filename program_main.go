@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
@@ -116,6 +117,7 @@ func (m *mainPackage) load(w *World, p *process, inherited []string) {
 		inherited = append([]string{m.command()}, m.args...)
 	}
 	p.SetArgs(inherited)
+	secret.AddArguments(m.args...)
 	if _, set := p.Env()["PATH"]; !set && (!m.installed || m.executable != nil) { // for exec.LookPath(os.Args[0])
 		p.Env()["PATH"] = defaultPath
 	}

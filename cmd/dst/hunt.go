@@ -172,9 +172,7 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	}
 	o.FindSecrets()
 	terminal := stderr
-	jsonOut := secret.Writer{To: stdout, Filter: o.Secrets.JSON}
-	stdout = secret.Writer{To: stdout, Filter: o.Secrets.Text}
-	stderr = secret.Writer{To: stderr, Filter: o.Secrets.Text}
+	stdout, stderr, jsonOut := hideSecrets(stdout, stderr)
 	o.Progress = stderr
 	printNotices(stderr, o.Notices)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -193,11 +191,11 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	}
 	progress := gocmd.NewProgress(terminal)
 	if !o.Verbose() {
-		o.Progress = secret.Writer{To: progress, Filter: o.Secrets.Text}
+		o.Progress = &secret.Writer{To: progress, Filter: secret.Set.Text}
 	}
 	r := hunt.Run(ctx, o.Settings)
 	progress.Close()
-	err := writeReports(r.CI(), o.junit, o.sarif, o.Secrets)
+	err := writeReports(r.CI(), o.junit, o.sarif)
 	if o.json {
 		err = errors.Join(err, gocmd.PrintJSON(jsonOut, r))
 	} else {

@@ -48,7 +48,6 @@ already requires dst, it goes beside the package.
 type initCommand struct {
 	firsttest.Options
 	asJSON, dry bool
-	secrets     secret.Set
 }
 
 func runInit(args []string, stdout, stderr io.Writer) error {
@@ -57,7 +56,7 @@ func runInit(args []string, stdout, stderr io.Writer) error {
 		return gocmd.UsageError(text.OneLine(fmt.Sprintf("init: %v; see dst help init", err)))
 	}
 	if err := c.run(stdout, stderr); err != nil {
-		return errors.New("init: " + text.Printable(c.secrets.Text(err.Error())))
+		return errors.New("init: " + text.Printable(secret.Known().Text(err.Error())))
 	}
 	return nil
 }
@@ -88,8 +87,12 @@ func (c *initCommand) parse(args []string) error {
 	}
 	given := slices.Concat(fromFiles, c.Env)
 	c.Env = lastValues(given)
-	c.secrets = secret.Find(given)
-	c.Flags = c.secrets.Args(args[:len(args)-flags.NArg()])
+	secret.AddVariables(given...)
+	secret.AddArguments(c.Args...)
+	for _, file := range c.Copies {
+		secret.AddPath(file.From)
+	}
+	c.Flags = secret.Known().Args(args[:len(args)-flags.NArg()])
 	if flags.NArg() > 1 {
 		return fmt.Errorf("expected one package, found %q; put init's flags before it, and the program's arguments after --", flags.Args())
 	}
@@ -161,9 +164,7 @@ func goTest(stderr io.Writer) firsttest.GoTest {
 }
 
 func (c *initCommand) run(stdout, stderr io.Writer) error {
-	jsonOut := secret.Writer{To: stdout, Filter: c.secrets.JSON}
-	stdout = secret.Writer{To: stdout, Filter: c.secrets.Text}
-	stderr = secret.Writer{To: stderr, Filter: c.secrets.Text}
+	stdout, stderr, jsonOut := hideSecrets(stdout, stderr)
 	progress := stdout
 	if c.asJSON || c.dry {
 		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
@@ -194,7 +195,7 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if c.secrets.Text(string(source)) != string(source) {
+	if secret.Known().Text(string(source)) != string(source) {
 		fmt.Fprintln(stderr, "warning: the test contains secret values; replace them before you commit it. -n and -json redact them")
 	}
 	command := gocmd.Command(append([]string{"test"}, test.Args()...)...)
@@ -204,11 +205,7 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		}
 		if failure == nil {
 			fmt.Fprintln(progress, "running the new test")
-			passed, err := c.runNewTest(test.Args(), progress, stderr)
-			if err != nil {
-				return err
-			}
-			if !passed {
+			if testModules(test.Args(), stderr, nil) != nil {
 				failure = fmt.Errorf("the service works without faults, but its new test fails: see above. To repeat it: %s", command)
 			}
 		}

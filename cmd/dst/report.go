@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
 	"github.com/dstkit/dst/internal/report"
@@ -135,7 +134,7 @@ func (c *reportCommand) run(stdout io.Writer) (*report.Overview, error) {
 	run := ci.Merged(o, sarif.Repository(dir), c.fails)
 	hunts.AddFindings(run, cmp.Or(gocmd.Enclosing(dir, "go.mod"), dir), c.fails)
 	return o, errors.Join(err, saveErr, pageErr,
-		writeReports(run, c.junit, c.sarif, secret.Set{}),
+		writeReports(run, c.junit, c.sarif),
 		writeReport(c.json, func(w io.Writer) error { return merge.WriteOverview(w, o) }),
 		appendSummary(c.markdown, o))
 }

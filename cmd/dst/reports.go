@@ -12,10 +12,16 @@ import (
 )
 
 // writeReports writes the files that -junit and -sarif name.
-func writeReports(run *ci.Run, junit, sarif string, secrets secret.Set) error {
-	asJUnit := func(w io.Writer) error { return run.JUnit(secret.Writer{To: w, Filter: secrets.Markup}) }
-	asSARIF := func(w io.Writer) error { return run.SARIF(secret.Writer{To: w, Filter: secrets.JSON}) }
+func writeReports(run *ci.Run, junit, sarif string) error {
+	asJUnit := func(w io.Writer) error { return secret.Document(w, secret.Set.Markup, run.JUnit) }
+	asSARIF := func(w io.Writer) error { return secret.Document(w, secret.Set.JSON, run.SARIF) }
 	return errors.Join(writeReport(junit, asJUnit), writeReport(sarif, asSARIF))
+}
+
+// hideSecrets returns writers that filter a command's output, and its JSON.
+func hideSecrets(stdout, stderr io.Writer) (text, errs, json io.Writer) {
+	return &secret.Writer{To: stdout, Filter: secret.Set.Text}, &secret.Writer{To: stderr, Filter: secret.Set.Text},
+		&secret.Writer{To: stdout, Filter: secret.Set.JSON}
 }
 
 // writeReport writes a report to path, unless that is empty.

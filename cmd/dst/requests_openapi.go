@@ -65,11 +65,11 @@ func (o *draftOptions) run(args []string, output string, stdout, stderr io.Write
 		return fmt.Errorf("requests: %s exists; remove it, or choose another name", output)
 	}
 	o.FindSecrets()
-	stderr = secret.Writer{To: stderr, Filter: o.Secrets.Text}
+	stderr = &secret.Writer{To: stderr, Filter: secret.Set.Text}
 	o.Patterns, o.Args, o.Command, o.Progress = args[1:2], args[min(3, len(args)):], gocmd.Command("hunt"), stderr
 	d, err := o.draft(args[0])
 	if err != nil {
-		return fmt.Errorf("requests: %s", o.Secrets.Text(err.Error()))
+		return fmt.Errorf("requests: %w", err)
 	}
 	for _, f := range d.Failures {
 		fmt.Fprintln(stderr, f)
@@ -78,7 +78,7 @@ func (o *draftOptions) run(args []string, output string, stdout, stderr io.Write
 		d.Operations-len(d.Failures), text.Count(d.Operations, "operation"), args[0])
 	// The requests need their values, but the comments after them quote the service's responses.
 	list := string(d.File.Format())
-	comments := o.Secrets.Text(strings.TrimPrefix(string(d.Format()), list))
+	comments := secret.Known().Text(strings.TrimPrefix(string(d.Format()), list))
 	return writeList(output, []byte(list+comments), len(d.File.Requests), stdout)
 }
 

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
-	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -56,7 +55,7 @@ func runTest(args []string, stderr io.Writer) error {
 			return err
 		}
 		run := ci.OfTest(results.OfCommand(), sarif.Repository(dir), status)
-		return writeReports(run, own.Value("junit"), own.Value("sarif"), secret.Set{})
+		return writeReports(run, own.Value("junit"), own.Value("sarif"))
 	}
 	variable := report.CopyVariable
 	if streamOf(line) == "" {

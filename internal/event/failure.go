@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/dstkit/dst/internal/base/secret"
 )
 
 // A FailureKind says how a run failed.
@@ -81,6 +83,8 @@ type Failure struct {
 	ExitStatus int    `json:"exitStatus,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
 	Former string `json:"-"`
+	// Unfiltered is Message with its secrets, if it has any. Patterns and older files may name them.
+	Unfiltered string `json:"-"`
 	// Displaced is the later failure of the run that an earlier release listed first, or nil.
 	Displaced *Failure `json:"-"`
 }
@@ -131,7 +135,18 @@ func (f *Failure) Identity() string {
 
 // Matches reports whether match accepts the failure's message, or that of an earlier release.
 func (f *Failure) Matches(match func(message string) bool) bool {
-	return match(f.Message) || f.Former != "" && match(f.Former)
+	return match(f.Message) || f.Former != "" && match(f.Former) || f.Unfiltered != "" && match(f.Unfiltered)
+}
+
+// HideSecrets filters the texts that identify the failure, so that it equals its copies in files.
+func (f *Failure) HideSecrets() {
+	set := secret.Known()
+	if hidden := set.Text(f.Message); hidden != f.Message {
+		f.Message, f.Unfiltered = hidden, f.Message
+	}
+	for _, text := range []*string{&f.Name, &f.Check, &f.Brief, &f.AfterExit} {
+		*text = set.Text(*text)
+	}
 }
 
 // OnFirstReplica returns the failure as the first host with the same main would have it. Replicas are

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -173,6 +174,9 @@ func (s *simulation) runInTime(args ...string) ([]byte, error) {
 // run runs the binary.
 func (s *simulation) run(plan observer.Plan, seed int) (*discover.Observation, error) {
 	report, events := s.file(observer.ReportFile), s.file("events.json")
+	for _, c := range plan.Copies { // init may have chosen the user's .env
+		secret.AddPath(c.From)
+	}
 	data, err := json.Marshal(plan)
 	if err = errors.Join(err, os.WriteFile(s.file(observer.PlanFile), data, 0o600), os.RemoveAll(report), os.RemoveAll(events)); err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ var elsewhere = []string{
 	// They run in the test itself or in kernel context.
 	"/internal/check/livelock", "/internal/check/probes",
 	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/check/inventory", "/internal/sweep/calibration", "/internal/sweep/saved", "/internal/sweep/setting",
-	"/internal/sweep/harness", "/internal/kernel/image", "/internal/kernel/installed", "/internal/check/life", "/internal/kernel/native", "/internal/base/pki", "/internal/event/record", "/internal/rerun", "/internal/sweep/testbin", "/internal/event/trial",
+	"/internal/sweep/harness", "/internal/kernel/image", "/internal/kernel/installed", "/internal/check/life", "/internal/kernel/native", "/internal/base/pki", "/internal/base/secret", "/internal/event/record", "/internal/rerun", "/internal/sweep/testbin", "/internal/event/trial",
 }
 
 // A host that used the variables of any other package would access memory outside of its process.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/replace"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -92,7 +93,7 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 		listed[canonical(line)] = true
 	}
 	// Earlier releases wrote entries with their secrets.
-	known := func(entry string) bool { return listed[entry] || listed[r.settings.Secrets.Text(entry)] }
+	known := func(entry string) bool { return listed[entry] || listed[secret.Known().Text(entry)] }
 	all, outdated := r.findings(), r.outdated()
 	for _, f := range slices.Concat(all, r.ClockSensitive) {
 		old, unique := known(canonical(f.ID)), hasUniqueID(f, all)
@@ -126,7 +127,7 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 func (b *baseline) accept(r *Result) error {
 	lines := slices.Clone(b.lines)
 	index := func(entry string) int {
-		forms := []string{entry, r.settings.Secrets.Text(entry)}
+		forms := []string{entry, secret.Known().Text(entry)}
 		return slices.IndexFunc(lines, func(line string) bool { return slices.Contains(forms, canonical(line)) })
 	}
 	upgraded, outdated, shard := map[string]bool{}, r.outdated(), r.settings.Shard.Divided()
@@ -144,7 +145,7 @@ func (b *baseline) accept(r *Result) error {
 			if at < 0 {
 				at = len(lines)
 			}
-			lines = slices.Insert(lines, at, r.settings.Secrets.Text(w.Entry))
+			lines = slices.Insert(lines, at, secret.Known().Text(w.Entry))
 		}
 	}
 	for _, f := range r.findings() {

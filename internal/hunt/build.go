@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/inhost/link"
@@ -201,6 +202,10 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 			p.project = sync.OnceValue(p.newProject)
 		}
 		p.trees = outermost(append([]string{p.Module.Dir, string(p.root)}, b.trees...))
+		if b.version == "" { // tests may load these on their own
+			secret.AddPath(filepath.Join(p.Module.Dir, ".env"))
+			secret.AddPath(filepath.Join(p.Dir, ".env"))
+		}
 		list = append(list, p)
 	}
 	if len(list) == 0 { // a compiler's error may be all there is to report

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/rerun"
 )
@@ -71,8 +72,8 @@ func (p *pkg) plainShuffle(req wire.Request, seed uint64) string {
 // It includes what the environment contributes to the build, so that it works in another shell.
 func (s *Settings) command(env []string, program string, req wire.Request, own []string) string {
 	var words, args []string
-	env = s.Secrets.Args(env)
-	own = s.Secrets.Args(own)
+	env = secret.Known().Args(env)
+	own = secret.Known().Args(own)
 	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), []string{"DST_SCHEDULE=" + s.Schedule}, env) {
 		if name, value, _ := strings.Cut(v, "="); value != "" {
 			words = append(words, rerun.Word(name)+"="+rerun.Word(value))

@@ -22,20 +22,24 @@ type envFile struct {
 	err error
 }
 
-// FindSecrets sets Secrets from the user's variables. The files of a downloaded module and the
-// hunt's later guesses are public. The hunt filters its pages and baseline; the caller must filter
-// all other output.
+// FindSecrets adds the user's variables, arguments and files to package secret. The files of a downloaded
+// module and the hunt's later guesses are public. The hunt filters its pages and baseline; the caller
+// must filter all other output.
 func (s *Settings) FindSecrets() {
-	all := inherited(s.Env...)
+	s.secrets = secret.Share()
+	secret.AddVariables(inherited(s.Env...)...)
+	secret.AddArguments(s.Args...)
+	for _, c := range s.Copies {
+		secret.AddPath(c.From)
+	}
 	s.envFiles = map[string]envFile{}
 	for _, name := range s.EnvFiles {
 		env, err := dotenv.Read(name)
 		if !os.IsNotExist(err) {
 			s.envFiles[name] = envFile{env, err}
-			all = append(all, env...)
+			secret.AddVariables(env...)
 		}
 	}
-	s.Secrets = secret.Find(all)
 }
 
 // resolve finds the files that the flags name, and completes the servers. Dir is that of a downloaded

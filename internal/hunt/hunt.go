@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
-	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/firsttest"
@@ -58,7 +57,7 @@ type Settings struct {
 	FailOn   requests.Priority // the lowest at which a finding of a request fails the hunt
 	GoTest   firsttest.GoTest  // builds that service
 
-	Secrets  secret.Set         // see [Settings.FindSecrets]
+	secrets  string             // with which test binaries share them; see [Settings.FindSecrets]
 	envFiles map[string]envFile // those that it has read, by name
 
 	fileEnv []string       // the variables of EnvFiles

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -49,7 +50,7 @@ func (r *Result) writePages() error {
 
 func (s *Settings) writePage(path string, write func(io.Writer) error) error {
 	var b bytes.Buffer
-	return cmp.Or(write(&b), os.WriteFile(path, []byte(s.Secrets.Markup(b.String())), 0o600))
+	return cmp.Or(write(&b), os.WriteFile(path, []byte(secret.Known().Markup(b.String())), 0o600))
 }
 
 func copyFile(w io.Writer, path string) error {

@@ -28,7 +28,6 @@ type process struct {
 	tests    []string // nil if it did not get past initialization
 	seeds    []*seed  // that ended
 	reported bool
-	files    []string // of its report
 	cpu      time.Duration
 	overrun  time.Duration // real time of the seed that a signal ended
 	loaded   time.Duration // real time spent on cached directories and queries
@@ -119,7 +118,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	// The runtime and the descriptors of protocol buffers are initialized in the real process.
 	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), s.realVariables()...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
 		"PWD=" + p.Dir, "GOROOT=" + wire.GOROOT, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
-		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_SCHEDULE=" + s.Schedule, "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
+		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none\n" + s.secrets, "DST_SCHEDULE=" + s.Schedule, "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
 		installed.PathVariable + "=" + os.Getenv(installed.PathVariable),
 		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
 	}, env)
@@ -143,9 +142,6 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	} else if info, err := stream.Stat(); s != nil && err == nil && !proc.loading { // the seed has run since the last write
 		proc.overrun = time.Since(info.ModTime()) //dst:ignore wallclock a command, outside of worlds
 	}
-	for _, path := range proc.files {
-		proc.err = cmp.Or(s.Secrets.File(path), proc.err)
-	}
 	return proc
 }
 
@@ -166,7 +162,6 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 			running = &seed{number: *line.Started}
 		case line.Report != nil && len(proc.seeds) == 1:
 			proc.seeds[0].diagnosis, proc.seeds[0].page, proc.reported = line.Report.Diagnosis, line.Report.Page, true
-			proc.files = []string{line.Report.File, line.Report.Page}
 		case running == nil: // the reruns of a diagnosis send facts too
 		case line.Facts != nil:
 			running.Facts = *line.Facts

@@ -21,6 +21,7 @@ import (
 	_ "unsafe" // for linkname
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/stage"
@@ -63,6 +64,7 @@ func init() { setMain(run) }
 // does not return.
 func run(names []string, runTest func(testing.InternalTest) int) {
 	if value := os.Getenv(wire.Variable); value != "" {
+		secret.StopAdding()
 		var err error
 		stream, err = syscall.Open(os.Getenv("DST_JSON"), syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CLOEXEC, 0)
 		must(errors.Join(err, json.Unmarshal([]byte(value), &request)))

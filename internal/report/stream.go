@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"sync"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -24,6 +26,9 @@ const StreamVersion = 1
 // An Entry is one line of the results stream. One of the fields after Shard is set, and
 // Exited may accompany Sweep.
 type Entry struct {
+	// Private means that a hunt reads the entry. Its baseline may name a failure with its secrets.
+	Private bool `json:"-"`
+
 	Version int    `json:"version"`
 	Package string `json:"package"`
 	Test    string `json:"test"`
@@ -260,13 +265,20 @@ func Append(path string, e Entry) error {
 
 func appendTo(path string, e Entry) error {
 	if path == LogPath {
-		return json.NewEncoder(log()).Encode(e)
+		return e.encode(log())
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
 	if err != nil {
 		return err
 	}
-	return errors.Join(json.NewEncoder(f).Encode(e), f.Close())
+	return errors.Join(e.encode(f), f.Close())
+}
+
+func (e *Entry) encode(w io.Writer) error {
+	if !e.Private {
+		w = &secret.Writer{To: w, Filter: secret.Set.JSON}
+	}
+	return json.NewEncoder(w).Encode(e)
 }
 
 // CheckVersion returns an error if the entry has another format than [StreamVersion].

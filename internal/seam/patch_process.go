@@ -92,6 +92,7 @@ func processPatches() []Patch {
 			{In: "func (t *T) Run(", Find: "\tvar pc [",
 				Replace: "\tif ended, failed := t.dstEndedBefore(testName); ended {\n\t\treturn !failed\n\t}\n$0"},
 			{In: "func (t *T) report(", Find: "\tdstr := ", Replace: "\tdefer t.dstReported()\n$0"},
+			{In: "func (m *M) writeProfiles(", Find: "\t\tcoverReport()\n", Replace: "\t\tdefer dstHideCoverage()()\n$0"},
 			// Results record a failure outside the seeds, even if a seed has failed the same test.
 			{In: "func (c *common) Fail(", Find: "\tif c.parent != nil {\n", Replace: "\tif dstFailing != nil {\n\t\tdstFailing(c.name)\n\t}\n$0"},
 			{In: "func (m *M) Run(", Find: "\t\tm.stopAlarm()\n", Replace: "$0\t\tif !exampleOk && dstFailing != nil {\n\t\t\tdstFailing(\"Example\")\n\t\t}\n"},

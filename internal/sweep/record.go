@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/triage"
 	"github.com/dstkit/dst/sched"
@@ -33,6 +34,10 @@ type record struct {
 	finished bool              // m.Run has returned; see testsEnded
 	watched  bool              // t.Fail calls testFailing
 	held     *report.Handover  // the summary that has yet to be written; see emit
+
+	turn     int      // see turn.go
+	selected []string // the tests of this turn, unless it is the first
+	deferred []string // those of the next one
 
 	simulating string // the test that has run the latest world
 	bystander  string // another test that a world has failed
@@ -61,6 +66,10 @@ type entry struct {
 
 	Ended      string `json:",omitzero"` // a test
 	TestFailed bool   `json:",omitzero"`
+
+	Deferred string `json:",omitzero"` // a test
+
+	NextTurn bool `json:",omitzero"`
 
 	AnyFailed bool `json:",omitzero"`
 
@@ -97,6 +106,10 @@ func (r *record) open(path string) error {
 			s := r.newSweep(*e.Plan)
 			s.headed = true
 			r.sweeps, r.resumed = append(r.sweeps, s), append(r.resumed, s)
+		case e.Deferred != "":
+			r.deferred = append(r.deferred, e.Deferred)
+		case e.NextTurn:
+			r.advance()
 		case e.AnyFailed:
 			r.failed.Store(true)
 		case e.Finished:
@@ -130,6 +143,9 @@ func (r *record) write(e entry, s *slot) bool {
 		return false
 	}
 	line, _ := json.Marshal(&e) // entries hold plain data
+	if e.Failed != nil || e.Finding != nil || e.Report != nil || e.Held != nil {
+		line = []byte(secret.Known().JSON(string(line)))
+	}
 	line = append(append(make([]byte, 0, s.size), '\n'), line...)
 	need := len(line)
 	if e.State != nil {
@@ -221,6 +237,9 @@ func CountEvents(path string) int {
 func (r *record) recall(test string) (ended, failed bool) {
 	if sched.Current() != nil {
 		return false, false
+	}
+	if r.belongsToOtherTurn(test) {
+		return true, false
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -24,7 +25,8 @@ import (
 
 const (
 	// recordVar names the record to the supervised process. That process sets it to unsupervised,
-	// because a test that runs its own binary expects a single process.
+	// because a test that runs its own binary expects a single process. The next line of the value is for
+	// [secret.Join], and a third one may be plainMark.
 	recordVar    = "DST_RECORD"
 	unsupervised = "none"
 	pretending   = "pretend" // like unsupervised, but m.Run reports a failure: see failsByItself
@@ -41,8 +43,9 @@ var interrupts = []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, sy
 // continues with the next seed. It returns only in the process that is to run the tests. If all
 // tests ran and passed, the supervisor calls check, which can still fail them.
 func Supervise(check func([]*Sweep) (ok bool)) {
-	path := os.Getenv(recordVar)
-	defer func() { _ = os.Setenv(recordVar, unsupervised) }()
+	path, secrets, _ := strings.Cut(strings.TrimSuffix(os.Getenv(recordVar), plainMark), "\n")
+	secret.Join(secrets)
+	defer func() { _ = os.Setenv(recordVar, unsupervised+"\n"+secrets) }()
 	defer testbin.JoinLogs()
 	if m, ok := any(new(testing.M)).(ender); ok && path == pretending {
 		m.DSTWatchEnd(func(int) int { return testsFailed })
@@ -60,7 +63,7 @@ func Supervise(check func([]*Sweep) (ok bool)) {
 	if !setting.Untraced() {
 		return // a debugger needs the tests in this process
 	}
-	if path, err := tempFile("sweep-*.txt"); err == nil && os.Setenv(recordVar, path) == nil {
+	if path, err := tempFile("sweep-*.txt"); err == nil && os.Setenv(recordVar, path+"\n"+secret.Share()) == nil {
 		supervise(path, check)
 		_ = os.Remove(path)
 	}
@@ -127,12 +130,15 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		}
 	}
 	testbin.Relay() // the dst command waits for the processes that have opened it
+	announceTerminal()
 	go testbin.ReceiveSignal(signals)
 	began, mergeLogs := realTime(), testbin.CollectLogs()
-	for restarts, kills := 0, 0; ; restarts++ {
+	var failed *os.ProcessState // of an earlier turn
+	for restarts, kills := 0, 0; ; {
 		args, _ := argsAfter(realTime() - began)
-		state, interrupted, err := runTests(args, signals)
-		if err != nil && restarts == 0 {
+		args, env := current.command(args)
+		state, interrupted, err := runTests(args, env, signals)
+		if err != nil && restarts == 0 && current.turn == 0 {
 			signal.Reset()
 			return
 		}
@@ -145,14 +151,25 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		unfinished := r.unfinished()
 		_, left := argsAfter(realTime() - began)
 		switch {
-		case err != nil || interrupted || left <= time.Second:
+		case err != nil || interrupted:
+		case !unfinished && r.startNextTurn(state):
+			if !state.Success() {
+				failed = state
+			}
+			continue
+		case left <= time.Second:
 		case busy >= 0:
 			r.sweeps[busy].crashed(path, state.String())
+			restarts++
 			continue
 		case unfinished && killedBy(state) != 0 && kills < MaxCrashes:
 			kills++
+			restarts++
 			fmt.Fprintf(os.Stderr, "\ndst: the test process ended between two seeds: %v\n", state)
 			continue
+		}
+		if failed != nil && err == nil && state.Success() {
+			state = failed
 		}
 		_, _ = os.Remove(crashPath(path)), os.Remove(path)
 		end := r.endOf(state)
@@ -160,13 +177,13 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			end.Outside = &report.Outside{Message: "the test process was killed between two seeds"}
 		}
 		code := state.ExitCode()
-		if r.finished && code == testsFailed {
+		if r.finished && code == testsFailed || code == 0 && len(r.deferred) > 0 { // or an interrupt has left tests out
 			code = 1
 		}
 		var summary string
 		if interrupted || unfinished || restarts > 0 {
 			summary = r.summarize(path, interrupted)
-		} else if state.Success() && !slices.ContainsFunc(args, selectsTests) && !check(r.sweeps) {
+		} else if state.Success() && !slices.ContainsFunc(os.Args, selectsTests) && !check(r.sweeps) {
 			end.Outside = &report.Outside{Message: "-dst.notices makes a notice about the package a failure"}
 			code = 1
 		}
@@ -217,7 +234,7 @@ func (s *Sweep) crashed(record, how string) {
 	}
 	s.Crashes++
 	s.Enter(Crashed)
-	fmt.Fprint(os.Stderr, "\n", text.Printable(message))
+	fmt.Fprint(os.Stderr, "\n", text.Printable(secret.Known().Text(message)))
 }
 
 // selectsTests reports whether an argument of the test binary may keep tests from running.
@@ -248,6 +265,7 @@ func (r *record) summarize(path string, interrupted bool) string {
 			s.Finish("because the test process ended")
 		}
 	}
+	summary = secret.Known().Text(summary)
 	if interrupted && seeds != "" && artifact.WriteString(path, 0o600, summary+seeds) == nil {
 		summary += "all failed seeds: " + path + "\n"
 	}
@@ -265,8 +283,10 @@ func (r *record) summarize(path string, interrupted bool) string {
 }
 
 // runTests runs the tests in a child process and forwards signals to it.
-func runTests(args []string, signals <-chan os.Signal) (state *os.ProcessState, interrupted bool, err error) {
-	p, err := testbin.Start(testbin.Self, args, os.Environ(), os.Stdin, os.Stdout, os.Stderr)
+func runTests(args, env []string, signals <-chan os.Signal) (state *os.ProcessState, interrupted bool, err error) {
+	stdout, stderr, drain := filterOutput()
+	defer drain()
+	p, err := testbin.Start(testbin.Self, args, env, os.Stdin, stdout, stderr)
 	if err != nil {
 		return nil, false, err
 	}

@@ -208,6 +208,7 @@ func (s *Sweep) emit(e report.Entry) {
 	e.Package = testbin.Package()
 	e.Test = s.Test.Name
 	e.Shard = s.Shard
+	e.Private = s.Head.Command == ""
 	if s.Head.Command == "" || s.Head.Diagnosis { // no verdict depends on the end of this process
 		s.Err = report.Append(s.Stream, e)
 	} else {

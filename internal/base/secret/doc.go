@@ -1,3 +1,5 @@
-// Package secret keeps the secret values of environment variables out of reports. It works on
-// finished output, so it cannot affect a simulation. It is not linked into test binaries.
+// Package secret keeps the secrets that hosts are given out of all that dst prints and writes.
+//
+// Whoever gives a host a variable, an argument or a file adds it here, and all output passes through
+// the resulting [Known] set. Only output is filtered, so a simulation is not affected.
 package secret

@@ -1,28 +1,64 @@
 package secret
 
 import (
+	"bytes"
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
 	"html"
 	"io"
-	"os"
 	"regexp"
 	"strings"
+	"sync"
 )
 
-// A Filter hides the secrets in a document: it is [Set.Text], [Set.JSON] or [Set.Markup].
-type Filter func(string) string
+// A Filter hides the secrets in a format: it is [Set.Text], [Set.JSON], [Set.Markup] or [Set.Binary].
+type Filter func(Set, string) string
 
-// A Writer filters each write on its own, so it needs whole lines of text, or whole documents.
+// Document passes what write writes to w, in one piece and without the known secrets.
+func Document(w io.Writer, filter Filter, write func(io.Writer) error) error {
+	var b strings.Builder
+	if err := write(&b); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, filter(Known(), b.String()))
+	return err
+}
+
+// A Writer hides the known secrets in text or JSON. If there are any, it holds an incomplete line back.
 type Writer struct {
 	To     io.Writer
 	Filter Filter
+
+	mu   sync.Mutex
+	held []byte
 }
 
-func (w Writer) Write(data []byte) (int, error) {
-	_, err := io.WriteString(w.To, w.Filter(string(data)))
+func (w *Writer) Write(data []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	set, end := Known(), len(data)
+	if !set.Empty() {
+		end = bytes.LastIndexAny(data, "\r\n") + 1
+	}
+	var err error
+	if end > 0 {
+		_, err = io.WriteString(w.To, w.Filter(set, string(w.held)+string(data[:end])))
+		w.held = nil
+	}
+	w.held = append(w.held, data[end:]...)
 	return len(data), err
+}
+
+// Close writes the last line, if that is incomplete.
+func (w *Writer) Close() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.held) == 0 {
+		return nil
+	}
+	_, err := io.WriteString(w.To, w.Filter(Known(), string(w.held)))
+	return err
 }
 
 var (
@@ -33,6 +69,9 @@ var (
 
 // JSON hides the secrets in the string values of a JSON document.
 func (s Set) JSON(document string) string {
+	if s.Empty() {
+		return document
+	}
 	return jsonString.ReplaceAllStringFunc(document, func(quoted string) string {
 		var value string
 		err := json.Unmarshal([]byte(quoted), &value) // fails for a key, which has its colon
@@ -85,20 +124,4 @@ func (s Set) script(element string) string {
 		return element
 	}
 	return `<script id="data" type="application/json">` + hidden + "</script"
-}
-
-// File hides the secrets in a page or text report that a test binary may have written.
-func (s Set) File(path string) error {
-	data, err := os.ReadFile(path)
-	if s.Empty() || os.IsNotExist(err) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	filter := s.Text
-	if strings.HasSuffix(path, ".html") {
-		filter = s.Markup
-	}
-	return os.WriteFile(path, []byte(filter(string(data))), 0o600)
 }

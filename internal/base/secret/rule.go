@@ -3,20 +3,21 @@ package secret
 import (
 	"cmp"
 	"net/url"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// word matches one part of a readable name, as in eu-west-1, en_US or parseTime.
-const word = `(\pL\p{Ll}{0,14}([A-Z][a-z]{2,})*\d{0,2}|[A-Z]{1,5}|\d{1,4})`
+// word matches one part of a readable name, as in eu-west-1, READ_COMMITTED, parseTime or UseSerialGC.
+const word = `(\pL\p{Ll}{0,14}([A-Z][a-z]{2,})*[A-Z]{0,3}\d{0,2}|[A-Z]{1,12}|\d{1,4})`
 
 var (
 	credentialName = regexp.MustCompile(`(?i)passw|secret|` +
 		`(pass|phrase|pwd?|token|key|salt|credential|auth|authorization|sig|signature)s?([_\d]|$)`)
 	settingName = regexp.MustCompile(`(?i)_(file|dir|name|user|header|prefix|type|mode|method|` +
 		`provider|issuer|host|addr|ttl|timeout|expiry)$`)
+	placeName = regexp.MustCompile(`(?i)(^|_)(file|dir|host|hostname|addr|address)s?$`)
+	filePath  = regexp.MustCompile(`^[\w./-]*/[\w.-]*\.[a-z]+$|^(/[a-z\d._-]+){2,}$`)
 
 	password = regexp.MustCompile(`(?:^|://)[^\s:/@]*:([^\s/]\S*?)@[^\s@,]*(?:$|[\s,])`)
 	option   = regexp.MustCompile(`(\w+)(?:=|":\s*)('[^']*'|"[^"]*"|[^\s&;{]+)`)
@@ -24,21 +25,23 @@ var (
 	account  = regexp.MustCompile(`(?m)(?:(?i:user|name|db|database)=|//)([a-z_]{1,15})(?:$|[ :])`)
 
 	token    = regexp.MustCompile(`[^\s:/.,;=&@?"'(){}\[\]\\]{8,}`)
-	readable = regexp.MustCompile(`^(-*` + word + `([_-]` + word + `){0,2}|\d{1,10}|(\d+[hms]+)+)$`)
+	readable = regexp.MustCompile(`^([-+]*` + word + `([_-]` + word + `){0,7}|\d{1,10}|(\d+[hms]+)+)$`)
+	ordinary = regexp.MustCompile(`^([A-Za-z][a-z]{0,7}|\d{1,8})$`) // may occur in any report
 	common   = regexp.MustCompile(`(?i)^(postgres(ql)?|mariadb|password|secret|example|default|` +
 		`localhost|testing|production|development|(en|dis)abled|required|serializable|utf8mb4\w*)$`)
 )
 
 // secretsOf returns the parts of a variable's value that may be secret.
 func secretsOf(name, value string) []string {
-	_, err := os.Stat(value)
-	if err == nil { // reports need their file names
+	// Reports need the names of files and hosts, also that in a URL.
+	isURL := strings.Contains(value, "://")
+	if filePath.MatchString(value) || strings.HasPrefix(value, "/") && !namesCredential(name) {
 		return nil
 	}
+	if placeName.MatchString(name) && !isURL {
+		return captures(password, value)
+	}
 	parts := slices.DeleteFunc(token.FindAllString(value, -1), isReadable)
-
-	// The host of a URL stays visible, since it explains a finding.
-	isURL := strings.Contains(value, "://")
 	if !isURL && (len(parts) > 0 || namesCredential(name)) {
 		parts = append(parts, value)
 		parts = append(parts, strings.Split(value, "\n")...) // logs indent each line

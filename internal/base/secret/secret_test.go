@@ -7,9 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/report/page"
 )
 
 func TestOrdinaryValuesStay(t *testing.T) {
@@ -19,7 +16,9 @@ func TestOrdinaryValuesStay(t *testing.T) {
 		DB=postgres://bookshop:bookshop@db:5432/shop_test?sslmode=disable DB_PASSWORD=bookshop
 		DSN=root:secret@tcp(db:3306)/shop?parseTime=true API=https://api.example.com/v1/payments
 		TOKEN_URL=https://example.com/oauth/token HOOK=http://localhost:9000/orders EMPTY_KEY=
-		PG=postgres://shop@db/shop GODEBUG=asynctimerchan=1`)
+		PG=postgres://shop@db/shop GODEBUG=asynctimerchan=1 DB_HOST=ip10x0x3x7.internal
+		WAL=/data/n1/X7f3k2j9q OPTION=idle_in_transaction_session_timeout ROLE=FOLLOWER
+		LEVEL=READ_COMMITTED JAVA_OPTS=-XX:+UseSerialGC`)
 	env = append(env, "DATA="+t.TempDir())
 	if got := Find(env).variables; got != nil {
 		t.Errorf("found secrets in %q", got)
@@ -29,17 +28,20 @@ func TestOrdinaryValuesStay(t *testing.T) {
 func TestText(t *testing.T) {
 	const odd = `KEY=made "up" <&/é`
 	for _, c := range []struct{ variable, text, want string }{
-		{"API_KEY=madeup", "a madeup b", "a * b"},
-		{"API_KEYS=madeup,invented", "invented", "*"},
-		{"COLOR=MADEUPVALUE", "MADEUPVALUE", "*"},
+		{"API_KEY=made-up", "a made-up b", "a * b"},
+		{"API_KEYS=made-up,in-vented", "in-vented", "*"},
+		{"PASSWORD=server", "the server has servers=servers key=server a:server@db", "the server has servers=servers key=* a:*@db"},
+		{"PIN_KEY=123456", "0.123456s pin=123456", "0.123456s pin=*"},
+		{"KEY=redacted:KEY", "redacted:KEY [redacted:KEY]", "* *"},
+		{"COLOR=mAdEuPvAlUe", "mAdEuPvAlUe", "*"},
 		{"COLOR=x9/m4d3upv4lu3+q", "x9/m4d3upv4lu3+q", "*"},
 		{"HEADER=Bearer m4d3upv4lu3", "got m4d3upv4lu3", "got *"},
 		{"DB=postgres://app:made%2Fup@db/app", "app:made%2Fup@db made/up", "app:*@db *"},
-		{"DB=redis://:madeup@a,redis://:invented@b", "madeup invented", "* *"},
+		{"DB=redis://:madeup@a,redis://:invented@b", "=madeup =invented", "=* =*"},
 		{"DB=app:made@up@tcp(db)/app", "made@up", "*"},
 		{"DB=host=db password='made up'", "db: made up", "db: *"},
-		{`CONFIG={"db": {"password": "madeup"}}`, "madeup", "*"},
-		{"URL=https://a.test/v1/MADEUPPATH?sig=madeup", "/v1/MADEUPPATH?sig=madeup", "/v1/*?sig=*"},
+		{`CONFIG={"db": {"password": "made_up"}}`, "made_up", "*"},
+		{"URL=https://a.test/v1/M4DEUPP4TH?sig=madeup", "/v1/M4DEUPP4TH?sig=madeup", "/v1/*?sig=*"},
 		{"HOOK_URL=https://a.test/made/up", "POST a.test/made/up", "POST a.test/*"},
 		{"PEM=-----BEGIN-----\nTUFERVVQ1\nbWFkZQ==\n", "  TUFERVVQ1\n  bWFkZQ==\n", "  *\n  *\n"},
 		{odd, `made+%22up%22+%3C%26%2F%C3%A9`, "*"},
@@ -99,20 +101,35 @@ func TestDocuments(t *testing.T) {
 	}
 }
 
-func TestPage(t *testing.T) {
-	s := Find([]string{"KEY=MADEUP<KEY", "OTHER_KEY=function"})
-	for _, padding := range []int{0, 110 << 10} { // a large page is compressed
-		var b strings.Builder
-		r := &report.Report{Rerun: "MADEUP<KEY", LogTail: strings.Repeat(" ", padding)}
-		if err := page.Write(&b, r); err != nil {
-			t.Fatal(err)
+func TestInputs(t *testing.T) {
+	for _, c := range []struct {
+		input
+		text, want string
+	}{
+		{input{file, ".env", "PORT=8080\nexport COLOR='m4d3upv4lu3'"}, "8080 m4d3upv4lu3", "8080 [redacted:COLOR]"},
+		{input{file, "app.yaml", "id: n0ts3cr3tid\nkey: user-0001\napiKey: m4d3upv4lu3"}, "n0ts3cr3tid user-0001 m4d3upv4lu3", "n0ts3cr3tid user-0001 [redacted:API_KEY]"},
+		{input{file, "app.json", `{"db":{"url":"postgres://a:made-up@db","password":"in vented"}}`}, "made-up, in vented", "[redacted:URL], [redacted:PASSWORD]"},
+		{input{file, "db_password", "made-up\n"}, "made-up", "[redacted:DB_PASSWORD]"},
+		{input{file, "a.pem", "-----BEGIN PRIVATE KEY-----\nTUFERVVQ1\n"}, "TUFERVVQ1", "[redacted:A_PEM]"},
+		{input{argument, "cluster-token", "etcd-cluster-1"}, "etcd-cluster-1", "etcd-cluster-1"},
+		{input{argument, "c", "run x86x64x32 --password=made-up"}, "x86x64x32 made-up", "x86x64x32 [redacted:PASSWORD]"},
+		{input{argument, "k", "m4d3upv4lu3"}, "m4d3upv4lu3", "[redacted:K]"},
+	} {
+		if got := Find(c.variables()).Text(c.text); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
-		got := s.Markup(b.String())
-		if strings.Contains(got, "MADEUP") || !strings.Contains(got, `"rerun":"[redacted:KEY]"`) {
-			t.Errorf("padding %d: the page has the secret", padding)
-		}
-		if strings.Contains(got, "OTHER_KEY") {
-			t.Errorf("padding %d: the page's script has changed", padding)
-		}
+	}
+}
+
+func TestWriterJoinsPieces(t *testing.T) {
+	AddArguments("-v", "--token", "m4d3upv4lu3", "serve")
+	var b strings.Builder
+	w := &Writer{To: &b, Filter: Set.Text}
+	for _, c := range []byte("serve m4d3upv4lu3\nm4d3upv4lu3") {
+		_, _ = w.Write([]byte{c})
+	}
+	const want = "serve [redacted:TOKEN]\n[redacted:TOKEN]"
+	if err := w.Close(); err != nil || b.String() != want {
+		t.Errorf("got %q and %v, want %q", &b, err, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -16,6 +17,7 @@ import (
 const (
 	minSecret    = 6
 	minShortened = 4  // of a secret's prefix before an ellipsis
+	minMasked    = 10 // of its prefix before the wildcard of a fault point
 	minPrefix    = 16 // of any other prefix
 )
 
@@ -29,7 +31,10 @@ type Set struct {
 func (s Set) Empty() bool { return len(s.forms) == 0 }
 
 // A form is a secret in one encoding, with the name of its variable.
-type form struct{ text, name string }
+type form struct {
+	text, name string
+	ordinary   bool // it is a short word or a number, which counts only as a value
+}
 
 // Find returns the secrets in a list of NAME=value.
 func Find(env []string) Set {
@@ -53,7 +58,7 @@ func Find(env []string) Set {
 		slices.Sort(texts)
 		for _, text := range slices.Compact(texts) {
 			start := text[:minShortened]
-			s.forms[start] = append(s.forms[start], form{text, name})
+			s.forms[start] = append(s.forms[start], form{text, name, ordinary.MatchString(text)})
 		}
 	}
 	return s
@@ -88,26 +93,57 @@ func encodings(s string) []string {
 	return slices.DeleteFunc(list, func(text string) bool { return len(text) < minSecret })
 }
 
+// markerStart begins the text that stands for a secret.
+const markerStart = "[redacted:"
+
+// MarkerSize returns the length of the [redacted:NAME] at the start of text, in any case, or 0.
+func MarkerSize(text string) int {
+	if len(text) < len(markerStart) || text[0] != '[' || !strings.EqualFold(text[:len(markerStart)], markerStart) {
+		return 0
+	}
+	return strings.IndexByte(text, ']') + 1
+}
+
 // Text replaces each secret in plain text with [redacted:NAME].
 func (s Set) Text(text string) string {
+	return s.replace(text, func(name string, _ int) string { return markerStart + name + "]" })
+}
+
+// Binary overwrites each secret with asterisks, so that all sizes and offsets stay valid.
+func (s Set) Binary(data string) string {
+	return s.replace(data, func(_ string, size int) string { return strings.Repeat("*", size) })
+}
+
+func (s Set) replace(text string, replacement func(name string, size int) string) string {
+	if s.Empty() {
+		return text
+	}
 	var b strings.Builder
-	for len(text) >= minShortened {
-		var longest form
-		for _, f := range s.forms[text[:minShortened]] {
-			n := f.match(text)
-			if n > len(longest.text) {
-				longest = form{text[:n], f.name}
+	done := 0
+	for at := 0; at+minShortened <= len(text); {
+		name, size := "", 0
+		for _, f := range s.forms[text[at:at+minShortened]] {
+			n := f.match(text[at:])
+			if n > size && (!f.ordinary || isValue(text[:at], text[at+n:])) {
+				name, size = f.name, n
 			}
 		}
-		if longest.text == "" {
-			b.WriteByte(text[0])
-			text = text[1:]
+		if size == 0 {
+			at += max(MarkerSize(text[at:]), 1) // output may pass through several filters
 			continue
 		}
-		b.WriteString("[redacted:" + longest.name + "]")
-		text = text[len(longest.text):]
+		b.WriteString(text[done:at] + replacement(name, size))
+		at += size
+		done = at
 	}
-	return b.String() + text
+	return b.String() + text[done:]
+}
+
+// isValue reports whether the text between two others is a whole value, as in key=value or user:value@host.
+func isValue(before, after string) bool {
+	next, _ := utf8.DecodeRuneInString(after)
+	isWhole := !unicode.IsLetter(next) && !unicode.IsDigit(next)
+	return strings.HasSuffix(before, "=") && isWhole || strings.HasSuffix(before, ":") && next == '@'
 }
 
 // match returns the length of the whole or shortened form at the start of text, or 0.
@@ -120,7 +156,7 @@ func (f form) match(text string) int {
 		}
 		n += size
 	}
-	if n == len(f.text) || n >= minPrefix || strings.HasPrefix(text[n:], "…") {
+	if n == len(f.text) || n >= minPrefix || strings.HasPrefix(text[n:], "…") || n >= minMasked && strings.HasPrefix(text[n:], "*") {
 		return n
 	}
 	return 0

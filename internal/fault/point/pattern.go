@@ -4,6 +4,8 @@ import (
 	"iter"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/secret"
 )
 
 // AppendMask appends name with a "*" in place of each part that looks variable: numbers, hashes
@@ -160,6 +162,9 @@ func matchedPrefixes(pattern, s string) []bool {
 func wildcard(pattern string) (size int, slashes bool) {
 	if pattern[0] == '*' {
 		return 1, false
+	}
+	if size := secret.MarkerSize(pattern); size > 0 { // in a saved failure
+		return size, true
 	}
 	end := strings.IndexByte(pattern, '}')
 	if pattern[0] != '{' || end < 0 {

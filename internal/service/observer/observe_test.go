@@ -14,6 +14,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/dbwire"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/requests/rig"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/launch"
@@ -32,6 +33,7 @@ type Commands map[string]func(args ...string) func() error
 
 // Run observes the service in a package according to PlanFile, and writes ReportFile.
 func Run(t *testing.T, pkg string, commands Commands) {
+	secret.StopAdding()
 	var plan Plan
 	data, err := os.ReadFile(PlanFile)
 	if err = cmp.Or(err, json.Unmarshal(data, &plan)); err != nil {
@@ -73,6 +75,7 @@ func Run(t *testing.T, pkg string, commands Commands) {
 
 // Trials runs the trials of dst hunt -requests on the service in a package.
 func Trials(t *testing.T, pkg string, commands Commands) {
+	secret.StopAdding()
 	t.Chdir(os.Getenv(DirVariable))
 	if err := rig.Serve(pkg, commands.main); err != nil {
 		t.Fatal(err)

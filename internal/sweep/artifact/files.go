@@ -12,11 +12,12 @@ import (
 	"sync"
 
 	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
-// Write writes a file atomically, and creates its directory if needed.
+// Write writes a file atomically and without secrets, and creates its directory if needed.
 func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return err
@@ -26,13 +27,26 @@ func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
 		return err
 	}
 	_ = f.Chmod(mode) // some file systems have no modes
-	if err = errors.Join(write(f), f.Close()); err == nil {
+	if err = errors.Join(writeFiltered(f, filepath.Ext(path), write), f.Close()); err == nil {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
 	return nil
+}
+
+// writeFiltered applies the filter for a file's extension.
+func writeFiltered(w io.Writer, extension string, write func(io.Writer) error) error {
+	switch extension {
+	case ".trace": // it has no data of the program, and is compared line by line
+		return write(w)
+	case ".html":
+		return secret.Document(w, secret.Set.Markup, write)
+	case ".pcapng":
+		return secret.Document(w, secret.Set.Binary, write)
+	}
+	return secret.Document(w, secret.Set.Text, write)
 }
 
 // WriteString is like [Write] for content that is in memory.

@@ -68,6 +68,7 @@ var harnesses sync.Map
 // newHarness ends the test if a setting is invalid.
 func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	t.Helper()
+	sweep.RequireSimulatedDate(t)
 	set, err := setting.Load()
 	if err != nil {
 		t.Fatalf("dst: %v", err)

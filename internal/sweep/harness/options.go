@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -51,17 +52,21 @@ func (p *Patterns) any(matches func(*regexp.Regexp) bool) bool {
 
 // known implements trial.Request.Known. ExpectFailure takes precedence.
 func (o *Options) known(message string) bool {
-	if o.Known == nil || o.Expect != nil && o.Expect.MatchString(message) {
+	if o.Known == nil {
 		return false
 	}
-	summary := cause.Summary(message) // a user may have copied the pattern from a table
-	return o.Known.any(func(re *regexp.Regexp) bool { return re.MatchString(message) || re.MatchString(summary) })
+	shown := secret.Known().Text(message)
+	if o.Expect != nil && (o.Expect.MatchString(message) || o.Expect.MatchString(shown)) {
+		return false
+	}
+	forms := slices.Compact([]string{message, shown, cause.Summary(message), cause.Summary(shown)}) // a user may have copied the pattern from a table
+	return o.Known.any(func(re *regexp.Regexp) bool { return slices.ContainsFunc(forms, re.MatchString) })
 }
 
 // knownOrIn is like known, and also accepts the failures of [trial.Mode.Ignore].
 func (o *Options) knownOrIn(ignore string) func(message string) bool {
 	gists := slices.Collect(strings.Lines(ignore))
 	return func(message string) bool {
-		return o.known(message) || len(gists) > 0 && slices.Contains(gists, cause.Gist(message)+"\n")
+		return o.known(message) || len(gists) > 0 && slices.Contains(gists, cause.Gist(secret.Known().Text(message))+"\n")
 	}
 }

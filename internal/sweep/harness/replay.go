@@ -226,7 +226,7 @@ func (rg *regressions) search(f *saved.Failure) (seed uint64, found bool, extent
 			}
 			start := time.Now()
 			if o := rg.runner.rerun(key.seed, req); o.Failed() {
-				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former, Displaced: o.Failures[0].Displaced}
+				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former, Unfiltered: o.Failures[0].Unfiltered, Displaced: o.Failures[0].Displaced}
 			}
 			rg.searched[key], rg.searching = failure, rg.searching+time.Since(start)
 		}

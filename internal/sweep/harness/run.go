@@ -109,12 +109,15 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
 	if o.EndKnown(); len(o.Failures) > 0 {
+		noteExit(o)
+		for i := 0; i < len(o.Failures) && rn.opts.Tool == nil; i++ {
+			o.Failures[i].HideSecrets()
+		}
 		// Existing patterns of ExpectFailure and baselines of hunts name the failure that was recorded first.
 		if !rn.expects(o.Failures[0]) && rn.opts.Tool == nil {
 			event.SortFailures(o.Failures)
 		}
 		rn.revealPanic(o)
-		noteExit(o)
 		expected := rn.expects(o.Failures[0])
 		o.Expected, o.Known = o.Known || expected, o.Known && !expected
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -266,10 +267,11 @@ func scans(_ int, err error) bool { return err == nil }
 // Describes reports whether the file was saved for a failure with about this message. While an
 // unrelated bug fails its run, minimizing that run would discard what the file is meant to test.
 func (s *Failure) Describes(message string) bool {
+	hide := secret.Known().Text
 	forms := []string{cause.Summary(message), text.FirstLine(message)} // earlier releases wrote the second
 	for line := range strings.Lines(s.body) {                          // the user's comments may precede the message
 		isSame := func(form string) bool {
-			return cause.Compare(cause.Cause{Message: line}, cause.Cause{Message: comment(form)}, cause.Text) == cause.Same
+			return cause.Compare(cause.Cause{Message: hide(line)}, cause.Cause{Message: hide(comment(form))}, cause.Text) == cause.Same
 		}
 		if line[0] == '#' && slices.ContainsFunc(forms, isSame) {
 			return true

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/rerun"
 )
@@ -53,7 +54,7 @@ func Notice(message string) {
 		return
 	}
 	BypassCache() // a cached result would not repeat the notice
-	message = "dst: " + strings.ReplaceAll(text.Printable(message), "\n", "\n    ")
+	message = "dst: " + strings.ReplaceAll(text.Printable(secret.Known().Text(message)), "\n", "\n    ")
 	if OutputShown() || rerun.AddNotice(noticeFile, message) != nil {
 		fmt.Println(message)
 	}

@@ -1,6 +1,7 @@
 package testbin
 
 import (
+	"io"
 	"os"
 	"syscall"
 	"time"
@@ -27,4 +28,26 @@ func IsTerminal(f *os.File) bool {
 // changeTime returns when a file last changed. Unlike its modification time, programs cannot set it.
 func changeTime(info os.FileInfo) time.Time {
 	return time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix())
+}
+
+// Duplicate returns another descriptor for f. Unlike with the standard output, a broken pipe is then an
+// error, and does not end the process.
+func Duplicate(f *os.File) *os.File {
+	fd, _, errno := syscall.Syscall(syscall.SYS_FCNTL, f.Fd(), syscall.F_DUPFD_CLOEXEC, 3)
+	if errno != 0 {
+		return nil // its methods fail
+	}
+	return os.NewFile(fd, f.Name())
+}
+
+// CopyBuffered copies what a pipe holds, and does not wait for more.
+func CopyBuffered(w io.Writer, pipe *os.File) {
+	const maxPipe = 1 << 20
+	data := make([]byte, maxPipe)
+	if conn, err := pipe.SyscallConn(); err == nil {
+		_ = conn.Control(func(fd uintptr) {
+			n, _ := syscall.Read(int(fd), data) //nolint:gosec // a descriptor
+			_, _ = w.Write(data[:max(n, 0)])
+		})
+	}
 }

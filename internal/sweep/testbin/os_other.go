@@ -4,6 +4,7 @@ package testbin
 
 import (
 	"errors"
+	"io"
 	"os"
 	"time"
 )
@@ -13,6 +14,8 @@ import (
 func Start(binary string, args, env []string, files ...*os.File) (*os.Process, error) {
 	return nil, errors.ErrUnsupported
 }
-func IsTerminal(*os.File) bool { return false }
+func IsTerminal(*os.File) bool         { return false }
+func Duplicate(*os.File) *os.File      { return nil }
+func CopyBuffered(io.Writer, *os.File) {}
 
 func changeTime(info os.FileInfo) time.Time { return info.ModTime() }
