@@ -56,12 +56,16 @@ func (s Stack) raisesItself() bool {
 	return s.frames[raiser].library() == s.frames[s.guard].library()
 }
 
-// isSignal reports whether even a catch-all knows the value, as a web framework knows the one with which
-// a handler aborts. Its library has declared the value's type, or is a dependency and has raised it.
+// isSignal reports whether even a catch-all was meant to get the value. The guard's package has declared
+// its type, or a dependency has raised it for its own guard, as a web framework does to abort a handler. A
+// guard of another library is its own too if none of the user's code is involved.
 func (s Stack) isSignal(v Value) bool {
 	guard := s.frames[s.guard]
-	declaresType := v.Package != "" && strings.HasPrefix(guard.Function, v.Package+".")
-	return declaresType || !v.IsMessage && !guard.isUsers() && s.raisesItself()
+	if v.Package != "" && strings.HasPrefix(guard.Function, v.Package+".") {
+		return true
+	}
+	involvesUser := slices.ContainsFunc(s.frames[:s.guard], frame.isUsers)
+	return !v.IsMessage && !guard.isUsers() && (s.raisesItself() || !involvesUser)
 }
 
 func (s Stack) callers() []frame { return s.frames[s.guard+1:] }

@@ -31,3 +31,30 @@ func TestGuardInDependency(t *testing.T) {
 		}
 	}
 }
+
+func TestPanicOfDependency(t *testing.T) {
+	var (
+		user      = frame{event.Frame{Function: "app.handle", File: "/app/app_test.go"}, false}
+		abort     = frame{event.Frame{Function: "example.com/web.(*Context).Abort", File: "/mod/web@v1.0.0/context.go"}, false}
+		other     = frame{event.Frame{Function: "example.com/other.Serve", File: "/mod/other@v1.0.0/serve.go"}, false}
+		framework = frame{event.Frame{Function: "example.com/web.(*Router).ServeHTTP", File: "/mod/web@v1.0.0/router.go"}, true}
+	)
+	for name, c := range map[string]struct {
+		frames   []frame
+		value    Value
+		intended bool
+	}{
+		"the framework's error":            {[]frame{abort, user, framework}, Value{}, true},
+		"the framework's assertion":        {[]frame{abort, user, framework}, Value{IsMessage: true}, false},
+		"the user raises its type":         {[]frame{user, framework}, Value{Package: "example.com/web"}, true},
+		"the user's error":                 {[]frame{user, framework}, Value{}, false},
+		"a library that the user calls":    {[]frame{other, user, framework}, Value{}, false},
+		"the handler of a library":         {[]frame{other, framework}, Value{}, true},
+		"an assertion in the same handler": {[]frame{other, framework}, Value{IsMessage: true}, false},
+	} {
+		s := Stack{frames: c.frames, guard: len(c.frames) - 1}
+		if got := s.Intended(c.value, false); got != c.intended {
+			t.Errorf("%s: Intended = %v, want %v", name, got, c.intended)
+		}
+	}
+}
