@@ -223,7 +223,8 @@ func (h *Host) end(e life.Ending) {
 		return
 	}
 	c := h.circumstances(e)
-	if f := w.checker.FailedStop(chaosHost{h.m, h}, e); f != nil {
+	isOpening := b.embedding != nil && b.embedding.phase == opening // Embed, and not the library, ignores SIGTERM then
+	if f := w.checker.FailedStop(chaosHost{h.m, h}, e); f != nil && !isOpening {
 		c.FailedStop = true
 		e.Failure = f
 	}

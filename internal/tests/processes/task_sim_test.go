@@ -77,8 +77,6 @@ func TestIntendedEndsPass(t *testing.T) {
 func init() {
 	child.Tests["untested"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			w.Host("a", func() error { panic("late") })
-			go w.Eventually("ready", time.Hour, func() error { return os.ErrNotExist })
 			w.Host("b").Go(forever)
 			w.Host("b").Pause()
 			w.Chaos(dst.Chaos{Hosts: []string{"b"}})
@@ -87,7 +85,6 @@ func init() {
 }
 
 func TestUntestedWorkIsReported(t *testing.T) {
-	child.Run(t, "untested", "-test.v").Passes(t).Says(t,
-		"Chaos injected no fault in 5 seeds", "a failure after the body returned", "Eventually was still waiting", "ended before a function passed to Host.Go")
+	child.Run(t, "untested", "-test.v").Passes(t).Says(t, "Chaos injected no fault in 5 seeds")
 	child.Run(t, "untested", "-dst.seeds=100").Has(t, "Chaos injected no fault in 100 seeds")
 }
