@@ -24,10 +24,10 @@ type busyLine struct {
 	steps int
 }
 
-// busyLines returns the lines of the samples, starting with the busiest.
-func busyLines(samples []hook.Sample) (lines []busyLine) {
+// busyLines returns the lines of the samples, starting with the busiest. StackOf selects the frames that count.
+func busyLines(samples []hook.Sample, stackOf func([]uintptr) []event.Frame) (lines []busyLine) {
 	for _, s := range samples {
-		stack := event.ProgramStack(s.Stack)
+		stack := stackOf(s.Stack)
 		if len(stack) == 0 {
 			continue
 		}
@@ -40,6 +40,26 @@ func busyLines(samples []hook.Sample) (lines []busyLine) {
 	}
 	slices.SortStableFunc(lines, func(a, b busyLine) int { return cmp.Compare(b.steps, a.steps) })
 	return lines
+}
+
+// retryLines returns the busy lines of a host that retries. It prefers the user's own code, since a client
+// library makes more steps than the loop that calls it.
+func retryLines(samples []hook.Sample, host string) []busyLine {
+	samples = slices.DeleteFunc(slices.Clone(samples), func(s hook.Sample) bool { return s.Host != host })
+	if own := busyLines(samples, ownStack); len(own) > 0 {
+		return own
+	}
+	return busyLines(samples, event.ProgramStack)
+}
+
+// ownStack returns a stack from its innermost frame in the user's own code on, or nil.
+func ownStack(pcs []uintptr) []event.Frame {
+	stack := event.ProgramStack(pcs)
+	i := event.OwnFrame(stack)
+	if i < 0 {
+		return nil
+	}
+	return stack[i:]
 }
 
 // busiest returns the lines with at least some tenths of the steps of the first.
@@ -118,10 +138,10 @@ func loopStack(samples []hook.Sample) (loop []event.Frame) {
 // LocateExcess completes the failure of a run that has exceeded a limit, or that its watch has stopped.
 func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *trial.Outcome) event.Failure {
 	const shownLines = 4
-	lines := busyLines(excess.Samples)
+	lines := busyLines(excess.Samples, event.ProgramStack)
 	retry := watch.Retry
 	if retry.Step > 0 {
-		lines = slices.DeleteFunc(lines, func(l busyLine) bool { return l.host != retry.Client })
+		lines = retryLines(excess.Samples, retry.Client)
 	}
 	if len(lines) > 0 {
 		f.Stack = lines[0].stack

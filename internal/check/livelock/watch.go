@@ -5,6 +5,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -42,7 +43,7 @@ func Watch(test Test, net *simnet.Network, limits limit.Set, watch trial.Watch, 
 func Conclude(test Test, net *simnet.Network, excess hook.Excess, out *trial.Outcome) {
 	out.Livelock = excess.Steps
 	out.Busy = excess.Watched
-	if lines := busyLines(excess.Samples); out.Busy && len(lines) > 0 {
+	if lines := busyLines(excess.Samples, event.ProgramStack); out.Busy && len(lines) > 0 {
 		out.BusyInScript = lines[0].host == "" || test.IsScripted(lines[0].host)
 	}
 	if sw := out.World; leavesSteps(sw) {
