@@ -46,13 +46,16 @@ func (w *World) awaitReturns() {
 
 // awaitHosts blocks while pending reports true, and fails the seed for the hosts that outlast the patience.
 func (w *World) awaitHosts(pending func() bool) {
-	isOver := func() bool {
-		sched.Enter()
-		defer sched.Leave()
-		isLaterChaos := w.faults.chaos.Running()
-		return isLaterChaos || !w.faults.custom.Busy() && !pending()
+	until := func(busy func() bool) func() bool {
+		return func() bool {
+			sched.Enter()
+			defer sched.Leave()
+			isLaterChaos := w.faults.chaos.Running()
+			return isLaterChaos || !busy()
+		}
 	}
-	if w.checker.AwaitHosts(life.Patience, isOver) {
+	w.checker.AwaitHosts(longestWait, until(w.faults.custom.Busy)) // those functions have their own bound
+	if w.checker.AwaitHosts(life.Patience, until(pending)) {
 		return
 	}
 	sched.Enter()

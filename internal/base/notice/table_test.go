@@ -75,13 +75,9 @@ func (anyVerb) Format(fmt.State, rune) {}
 // kindsByName returns the rows of the table by the names of their variables.
 func kindsByName(t *testing.T) map[string]*Kind {
 	t.Helper()
-	var table []byte
-	for _, name := range []string{"table.go", "table_coverage.go", "table_known.go", "table_sweep.go"} {
-		part, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		table = append(table, part...)
+	table, err := os.ReadFile("table.go")
+	if err != nil {
+		t.Fatal(err)
 	}
 	byName := map[string]*Kind{}
 	for _, row := range regexp.MustCompile(`(\w+) += define\(("[^"]*")`).FindAllStringSubmatch(string(table), -1) {

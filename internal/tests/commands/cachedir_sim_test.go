@@ -3,6 +3,7 @@
 package commands_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -21,8 +22,12 @@ func init() {
 	child.Tests["cached notice"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			w.Host("a").CacheDir("/var/lib", "", func(w *dst.World, _ *dst.Host) {
-				w.Host("loader", func() error { os.Exit(3); return nil })
-				time.Sleep(time.Second)
+				loader := w.Host("loader")
+				nothing := dst.Op{Name: "nothing", Do: func(context.Context, dst.Call) error { return nil }}
+				loader.Clients(dst.Workload{Checks: dst.NoLeaks, Until: time.Second}, nothing).Wait()
+				for range 10 {
+					loader.Do(func() { go time.Sleep(time.Hour) })
+				}
 			})
 		}, dst.Seeds(1))
 	}
@@ -103,7 +108,7 @@ func TestCacheDir(t *testing.T) {
 func TestCacheDirKeepsNotices(t *testing.T) {
 	env := []string{"XDG_CACHE_HOME=" + t.TempDir()}
 	for range 2 { // the second process reads the cache
-		child.RunEnv(t, "cached notice", env).Passes(t).Says(t, "when /var/lib was built", "exit status 3")
+		child.RunEnv(t, "cached notice", env).Passes(t).Says(t, "when /var/lib was built", "[leak-not-repeated]")
 	}
 }
 

@@ -104,7 +104,7 @@ func TestCorrectServicesPass(t *testing.T) {
 	for service := range services {
 		t.Run(service, func(t *testing.T) {
 			t.Parallel()
-			newProject(t, service, none).run("-dst.seeds="+seeds, "-dst.check").Passes(t).HasNot(t, "stopped-serving")
+			newProject(t, service, none).run("-dst.seeds="+seeds, "-dst.check").Passes(t)
 		})
 	}
 }

@@ -28,7 +28,7 @@ func shop(out http.ResponseWriter, in *http.Request) {
 		time.Sleep(time.Second)
 		must(io.WriteString(out, "second"))
 	default:
-		must(io.WriteString(out, strings.Repeat("x", 10_000)))
+		_, _ = io.WriteString(out, strings.Repeat("x", 10_000)) // HTTP/2 returns an error for HEAD
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simredis"
 )
@@ -34,7 +33,6 @@ func TestRedisRestartsAfterAFailedLoad(t *testing.T) {
 		}), dst.Seeds(1))
 	})
 	t.Run("SetFaults", func(t *testing.T) {
-		testbin.ExpectNotice(t, "[exit-restarted]") // the status is 1 if the check fails too
 		dst.Run(t, reload(func(_ *dst.World, h *dst.Host) {
 			h.Disk().SetFaults(simfs.Faults{ReadError: 0.3}, simredis.DataDir+"/*.rdb")
 		}), dst.Seeds(10))

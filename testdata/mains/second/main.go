@@ -19,6 +19,10 @@ func (r record) String() string { return "second " + r.a + r.b }
 
 func main() {
 	var s fmt.Stringer = slices.Clone([]record{{"a", "b"}, {"c", "d"}})[1]
-	defer func() { fmt.Println(*config, s, recover()) }()
+	fmt.Println(*config, s, recoverNil())
+}
+
+func recoverNil() (value any) {
+	defer func() { value = recover() }()
 	panic(nil)
 }
