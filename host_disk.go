@@ -27,7 +27,7 @@ func (h *Host) loseDisk() {
 	}
 	if guard := h.diskGuard; guard != nil && guard.Lost() {
 		h.main = nil
-		h.service.Repurpose()
+		h.repurpose()
 	}
 }
 

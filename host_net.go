@@ -41,6 +41,7 @@ func (h *Host) awaitPort(protocol string, port uint16) *Host {
 	if port == 0 {
 		panic(fmt.Sprintf("dst: Wait%s of host %q: expected a port from 1 to 65535, found 0", protocol, h.name))
 	}
+	h.serves(port)
 	var waited time.Duration
 	for pause := 100 * time.Microsecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		sched.Enter()
@@ -59,6 +60,22 @@ func (h *Host) awaitPort(protocol string, port uint16) *Host {
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 		waited += pause
 	}
+}
+
+// serves notes that the host is not up until it listens on a port that the test has waited for. Another port,
+// such as that of its metrics, may open long before.
+func (h *Host) serves(port uint16) {
+	sched.Enter()
+	defer sched.Leave()
+	if !slices.Contains(h.m.Serves, port) {
+		h.m.Serves = append(h.m.Serves, port)
+	}
+}
+
+// repurpose notes that the host has another main. It is called in kernel context.
+func (h *Host) repurpose() {
+	h.service.Repurpose()
+	h.m.Serves = nil
 }
 
 // listensOn reports whether the host serves a port. It is called in kernel context.

@@ -150,7 +150,7 @@ func (h *Host) Boot(main func() error) *Host {
 	sched.Enter()
 	h.w.event(h, "boots")
 	self := h.reboot(main)
-	h.service.Repurpose()
+	h.repurpose()
 	leave(self)
 	return h
 }

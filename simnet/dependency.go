@@ -24,12 +24,15 @@ type contact struct {
 
 // contact returns the contact of the current process with a peer.
 func (s *Stack) contact(peer *Stack) *contact {
-	slot := (peer.index + 1) % (serverIndex + 1) // the name server comes first
+	return s.contactAt((peer.index+1)%(serverIndex+1), peer.name) // the name server comes first
+}
+
+func (s *Stack) contactAt(slot int, host string) *contact {
 	for len(s.contacts) <= slot {
 		s.contacts = append(s.contacts, contact{Dependency: Dependency{Hindered: -1, Refused: -1}})
 	}
 	c := &s.contacts[slot]
-	c.Host = peer.name
+	c.Host = host
 	return c
 }
 
@@ -89,6 +92,13 @@ func (s *Stack) noteDatagramFrom(a netip.Addr) {
 	if peer := s.peerAt(a); peer != nil {
 		s.contact(peer).heard = true
 	}
+}
+
+// noteOffline records that the process has found its interface down, so it may not even try to reach a host.
+// The name server stands for those hosts.
+func (s *Stack) noteOffline() {
+	c := s.contactAt(0, NameServer)
+	c.needed, c.Hindered = true, s.n.w.Elapsed()
 }
 
 // noteHindrance records that a fault affects the traffic between two hosts, either of which may be nil.

@@ -109,6 +109,8 @@ func (s *Stack) Interfaces() []Iface {
 	}
 	if s.up {
 		eth.Flags |= iffUp | iffRunning | iffLowerUp
+	} else {
+		s.noteOffline()
 	}
 	return []Iface{{
 		Index: lo, Name: "lo", MTU: loopbackMTU,

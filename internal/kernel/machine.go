@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"slices"
 	"syscall"
 	"time"
 
@@ -36,6 +37,8 @@ type Machine struct {
 	notStored int64     // of the bytes written, those known to take no disk space
 
 	listened time.Duration // when this boot first listened on a port, or -1
+	// Serves has the ports that count for Listened. If it is empty, all do.
+	Serves []uint16
 
 	powerLosses int
 	pauses      hook.Pauses
@@ -98,8 +101,8 @@ func (m *Machine) Boots() int { return m.sm.Boots() }
 // a port of its choice. The socket may have been closed since.
 func (m *Machine) Listened() (at time.Duration, ok bool) { return m.listened, m.listened >= 0 }
 
-func (m *Machine) noteListening() {
-	if m.listened < 0 {
+func (m *Machine) noteListening(port uint16) {
+	if m.listened < 0 && (len(m.Serves) == 0 || slices.Contains(m.Serves, port)) {
 		m.listened = m.k.w.Elapsed()
 	}
 }

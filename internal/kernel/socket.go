@@ -220,7 +220,7 @@ func (p *Process) sysBind(c *Call) (uintptr, syscall.Errno) {
 	if f.kind == kindStream {
 		errno = s.tcp.Bind(a.addr)
 	} else if errno = s.udp.Bind(a.addr); errno == 0 && a.addr.Port() != 0 {
-		p.m.noteListening()
+		p.m.noteListening(a.addr.Port())
 	}
 	f.forgetLabel()
 	return 0, errno

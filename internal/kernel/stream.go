@@ -70,7 +70,7 @@ func (p *Process) sysListen(c *Call) (uintptr, syscall.Errno) {
 	// and somaxconn bounds it (listen(2)).
 	backlog := min(uint32(c.Arg[1]), maxBacklog)
 	if errno = f.sock.tcp.Listen(int(backlog)); errno == 0 {
-		p.m.noteListening()
+		p.m.noteListening(f.sock.tcp.LocalAddr().Port())
 	}
 	f.forgetLabel()
 	return 0, errno

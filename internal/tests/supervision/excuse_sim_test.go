@@ -267,3 +267,28 @@ func TestStartOrderExcusesOnlyTheStart(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 	}, dst.Seeds(1), dst.ExpectFailure("giving up"))
 }
+
+// A member of a cluster looks for the address to advertise before it contacts any other host.
+func TestLookingForAnInterface(t *testing.T) {
+	bootsOffline := func(isUp func() bool) func(*dst.World) {
+		return func(w *dst.World) {
+			node := w.Host("node")
+			w.Net().Down("node")
+			time.AfterFunc(time.Second, func() { w.Net().Up("node") })
+			start := time.Now()
+			node.Boot(func() error {
+				if time.Since(start) < time.Second && !isUp() {
+					return errors.New("no address")
+				}
+				return database(0)()
+			})
+			time.Sleep(5 * time.Second)
+		}
+	}
+	looks := func() bool {
+		eth0, err := net.InterfaceByName("eth0")
+		return err == nil && eth0.Flags&net.FlagUp != 0
+	}
+	dst.Run(t, bootsOffline(looks), dst.Seeds(1))
+	dst.Run(t, bootsOffline(func() bool { return false }), dst.Seeds(1), dst.ExpectFailure("no address"))
+}

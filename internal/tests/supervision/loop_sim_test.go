@@ -147,3 +147,36 @@ func TestServerMustListenAgain(t *testing.T) {
 		dst.Run(t, restartsIn("1h", wait), dst.Seeds(1), dst.ExpectFailure("host api has restarted, and never listens again"))
 	}
 }
+
+// A server often opens a port for metrics or profiles first, and the one that it serves last.
+func TestAwaitedPortTellsWhetherAServerIsBack(t *testing.T) {
+	restartsWith := func(start func()) func(*dst.World) {
+		return func(w *dst.World) {
+			db := w.Host("db", database(0)).WaitTCP(5432)
+			prepare := func() {}
+			api := w.Host("api", func() error {
+				metrics, err := net.Listen("tcp", ":9090") //nolint:noctx // a simulated host
+				if err != nil {
+					return err
+				}
+				defer func() { _ = metrics.Close() }()
+				prepare()
+				return database(0)()
+			}).WaitTCP(5432)
+			faults := w.Chaos(dst.Chaos{Kinds: dst.Stalls, Until: 10 * time.Second})
+			db.Crash()
+			prepare = start
+			api.Restart()
+			time.Sleep(5 * time.Second)
+			db.Restart()
+			faults.Wait()
+		}
+	}
+	mustDial := func() {
+		if !reaches("db") {
+			panic("no database")
+		}
+	}
+	dst.Run(t, restartsWith(mustDial), dst.Seeds(1))
+	dst.Run(t, restartsWith(func() { time.Sleep(time.Hour) }), dst.Seeds(1), dst.ExpectFailure("never listens again"))
+}
