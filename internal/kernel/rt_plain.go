@@ -20,5 +20,5 @@ func rtAllowC()                                                         {}
 func rtSetShortcuts(netShortcuts)                                       {}
 
 func rtSetRecovered(func(any, uintptr, int)) {}
-func rtSetStageHook(func(PanicStage, any))             {}
-func rtPanicking() runtime.Error                       { return nil }
+func rtSetStageHook(func(PanicStage, any))   {}
+func rtPanicking() runtime.Error             { return nil }
