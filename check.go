@@ -43,9 +43,9 @@ const (
 	NoLeaks = Checks(workload.NoLeaks)
 
 	// Stops checks that each stop of a host ends it within its [Host.StopTimeout], without an error or a
-	// nonzero status, and without abandoning requests. That applies to the stops of Chaos and of the test,
-	// unless a fault excuses them: see [RestartOnFailure]. Last, it stops the hosts itself, in the reverse
-	// order of their declaration. Hosts of [Command] and ready-made servers are left out.
+	// nonzero status, and without cutting a request that http.Server.Shutdown waits for. That applies to the
+	// stops of Chaos and of the test, unless a fault excuses them: see [RestartOnFailure]. Last, it stops the
+	// hosts itself, in the reverse order of their declaration. Hosts of [Command] and ready-made servers are left out.
 	Stops = Checks(workload.Stops)
 
 	// AllChecks holds all of the checks above.

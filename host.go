@@ -210,6 +210,9 @@ func (h *Host) Env(vars ...string) *Host {
 // only. They are the process's os.Args, which package flag parses.
 func (h *Host) Args(args ...string) *Host {
 	h.w.in()
+	if len(args) > 0 && strings.HasPrefix(args[0], "-") {
+		panic(fmt.Sprintf("dst: Args of host %q: expected the program's name first, as in os.Args, found a flag; put a name before it", h.name))
+	}
 	sched.Enter()
 	defer sched.Leave()
 	h.args = append([]string{}, args...)

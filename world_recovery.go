@@ -78,29 +78,35 @@ func (w *World) awaitHosts(pending func() bool) {
 	}
 }
 
-// shutdownHook is called by the net/http of simulation builds when the context of Server.Shutdown ends
-// before the connections do. See internal/seam/files/net/http.
+// shutdownHook is called by the net/http of simulation builds when Server.Shutdown begins. Its result is
+// called if the context ends before the connections do. See internal/seam/files/net/http.
 //
 //go:linkname shutdownHook
-var shutdownHook func(requests []netip.AddrPort) //nolint:unused // read by net/http
+var shutdownHook func(running func() []netip.AddrPort) (timedOut func()) //nolint:unused // read by net/http
 
-func init() { shutdownHook = shutdownGaveUp }
+func init() { shutdownHook = noteShutdown }
 
-// shutdownGaveUp is called outside kernel context.
-func shutdownGaveUp(requests []netip.AddrPort) {
+// noteShutdown and its result are called outside kernel context.
+func noteShutdown(running func() []netip.AddrPort) (timedOut func()) {
 	w := current.Load()
 	if w == nil || w.sw != sched.Current() {
-		return
+		return func() {}
 	}
 	sched.Enter()
 	defer sched.Leave()
 	h := hostOf(sched.CurrentProcess())
 	if h == nil || !h.current.Terminating() {
-		return
+		return func() {}
 	}
 	// A peer is a host that this one has dialed on the same port. Replicas keep streams to each other, and
 	// must survive their loss anyway.
 	isOfClient := func(request netip.AddrPort) bool { return !h.m.Stack().HasDialed(request) }
-	timeout := life.Timeout{Call: event.Innermost(event.Callers()), Harmless: !slices.ContainsFunc(requests, isOfClient)}
-	h.current.Timeouts = append(h.current.Timeouts, timeout)
+	s := &life.Shutdown{Call: event.Innermost(event.Callers())}
+	s.Busy = func() bool { return slices.ContainsFunc(running(), isOfClient) }
+	h.current.Shutdowns = append(h.current.Shutdowns, s)
+	return func() {
+		sched.Enter()
+		defer sched.Leave()
+		s.TimedOut, s.GaveUp = true, s.Busy()
+	}
 }

@@ -170,7 +170,7 @@ func (s *Supervisor) Conclude() (failures []event.Failure) {
 		case p.Verdict.Seed == Unexpected && r.failedStop:
 			reason = "No fault excuses this stop. A test that does not need clean stops uses dst.AllChecks &^ dst.Stops.\n"
 		case p.Verdict.Seed == Unexpected:
-			reason = "If the process is meant to end here, check Host.Err afterwards.\n"
+			reason = "No fault excuses this exit. If the process is meant to end here, check Host.Err afterwards.\n"
 		case s.isInexcusable(r):
 			reason = "No fault excuses this exit, since it also happens in a run without faults.\n"
 		case p.End.Cause == Panicked && !p.onBadDisk && !p.service.isServer():

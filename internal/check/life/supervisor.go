@@ -91,7 +91,7 @@ type Process struct {
 	// These describe the latest request to terminate.
 	StopSignal syscall.Signal // or 0
 	StopBegan  time.Duration
-	Timeouts   []Timeout // since then
+	Shutdowns  []*Shutdown // since then
 
 	service    *Service
 	main       Main
@@ -112,10 +112,12 @@ type Process struct {
 	onBadDisk bool   // a fault of its disk allowed it to end
 }
 
-// A Timeout is a call of http.Server.Shutdown that has timed out.
-type Timeout struct {
+// A Shutdown is a call of http.Server.Shutdown.
+type Shutdown struct {
 	Call     event.Frame
-	Harmless bool // it has cut no request of a client
+	Busy     func() bool // reports whether a client's request is still running
+	TimedOut bool
+	GaveUp   bool // it was busy then
 }
 
 // Add returns the service of a new host.

@@ -153,7 +153,7 @@ func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *t
 	f.Former = f.Message
 	switch {
 	case retry.Step > 0:
-		const format = "host %s retries without a pause or a bound (%d round trips to host %s in %s); add a backoff, or accept it with %s"
+		const format = "host %s retries without a pause or a bound (left to run, it makes %d round trips to host %s in %s); add a backoff, or accept it with %s"
 		f.Message = fmt.Sprintf(format, retry.Client, retry.RoundTrips, retry.Server, text.Span(retry.End-retry.Start), ownLimit)
 	case excess.Watched:
 		const format = "the run made over %d steps without a pause, and a faster machine only makes more; make the loop block, or accept it with %s"

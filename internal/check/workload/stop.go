@@ -96,11 +96,13 @@ func (c *Clients) judgeStop(h Host, e life.Ending) *event.Failure {
 		return nil
 	}
 	how := "it " + strings.ReplaceAll(e.Text, "\n", "; ")
-	cut := slices.IndexFunc(p.Timeouts, func(t life.Timeout) bool { return !t.Harmless })
+	cut := slices.IndexFunc(p.Shutdowns, func(s *life.Shutdown) bool { return s.GaveUp || s.Busy() })
 	switch {
+	case cut >= 0 && p.Shutdowns[cut].GaveUp:
+		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", p.Shutdowns[cut].Call, how)
 	case cut >= 0:
-		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", p.Timeouts[cut].Call, how)
-	case len(p.Timeouts) > 0: // an error only reports that timeout
+		how = fmt.Sprintf("http.Server.Shutdown (%v) was still waiting for a request when %s", p.Shutdowns[cut].Call, how)
+	case slices.ContainsFunc(p.Shutdowns, func(s *life.Shutdown) bool { return s.TimedOut }): // an error only reports that
 		return nil
 	case !e.FailedStop(p.StopSignal):
 		wait, found := c.w.abandonedWait(h)

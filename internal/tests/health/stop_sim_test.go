@@ -188,6 +188,32 @@ func TestStopUnderLoad(t *testing.T) {
 	}
 }
 
+// ListenAndServe returns as soon as Shutdown begins.
+func TestMainMustWaitForShutdown(t *testing.T) {
+	test := func(waits bool) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Host("gateway", func() error {
+				term, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+				defer cancel()
+				slow := func(http.ResponseWriter, *http.Request) { time.Sleep(800 * time.Millisecond) }
+				server := &http.Server{Handler: http.HandlerFunc(slow), ReadHeaderTimeout: time.Minute}
+				done := make(chan error, 1)
+				context.AfterFunc(term, func() { done <- server.Shutdown(context.Background()) })
+				err := server.ListenAndServe()
+				if waits {
+					return <-done
+				}
+				return err
+			}).WaitTCP(80)
+			clients := w.Host("client").Clients(dst.Workload{Checks: dst.Stops, Until: 10 * time.Second}, dst.Op{Name: "get", Do: bug("").get})
+			w.Chaos(dst.Chaos{Kinds: dst.Restarts})
+			clients.Wait()
+		}
+	}
+	dst.Run(t, test(true), dst.Seeds(20))
+	dst.Run(t, test(false), dst.Seeds(20), dst.ExpectFailure("gateway did not stop cleanly .* was still waiting for a request"))
+}
+
 func TestStopIsExcusedByADependency(t *testing.T) {
 	test := func(fault func(backend *dst.Host)) func(*dst.World) {
 		return func(w *dst.World) {

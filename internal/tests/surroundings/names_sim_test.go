@@ -72,3 +72,8 @@ func TestInvalidNames(t *testing.T) {
 		failsWith(t, c.want, c.want, func(w *dst.World) { w.Host(c.name) })
 	}
 }
+
+// The flag would otherwise be ignored.
+func TestArgumentsNeedTheProgramsName(t *testing.T) {
+	failsWith(t, "flag", "expected the program's name first", func(w *dst.World) { w.Host("a").Args("-fast") })
+}
