@@ -270,10 +270,9 @@ func init() {
 	}
 	child.Tests["late"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			w.Always("the body has not returned", func() error { return nil })
-			w.Host("a", func() error { return errors.New("what comes after the body is no failure") })
-			w.Host("b", func() error { panic("nor is this") })
-			w.Host("c", func() error { w.Fatalf("nor this"); return nil })
+			w.Host("a", func() error { return errors.New("a late error") })
+			w.Host("b", func() error { panic("a late panic") })
+			w.Host("c", func() error { w.Fatalf("a late check"); return nil })
 		})
 	}
 }
@@ -284,7 +283,10 @@ func TestLoopAfterBody(t *testing.T) {
 		t.Skip("waits for ten seconds of real time")
 	}
 	child.Run(t, "loops").Has(t, "host a spins: no scheduling point for 10s of CPU time", "sweep_sim_test.go", "DST_LIMITS=steps=off")
-	child.Run(t, "late").Passes(t)
+}
+
+func TestFailureAfterBody(t *testing.T) {
+	child.Run(t, "late").Has(t, "5 of 5 seeds failed", "a late error", "a late panic", "a late check")
 }
 
 func init() {
