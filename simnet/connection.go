@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/netip"
 	"syscall"
-	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
@@ -17,10 +16,9 @@ type Connection struct {
 	Client, Server         string         // the host that dialed, and the host that it dialed
 	ClientAddr, ServerAddr netip.AddrPort // as the client sees them
 
-	client, server *TCP          // server is nil until the SYN has arrived
-	opened         time.Duration // since the world began
-	verdict        Verdict       // on every segment: Pass, Drop or Reject
-	rule           string        // identifies the fault in packet events
+	client, server *TCP    // server is nil until the SYN has arrived
+	verdict        Verdict // on every segment: Pass, Drop or Reject
+	rule           string  // identifies the fault in packet events
 
 	truncated *truncation // or nil
 
@@ -35,7 +33,7 @@ func (t *TCP) newConnection() *Connection {
 	} else if server == nil || t.route.path == nil {
 		return nil
 	}
-	return &Connection{Client: t.s.name, Server: server.name, ClientAddr: t.local, ServerAddr: t.remote, client: t, opened: t.s.n.w.Elapsed()}
+	return &Connection{Client: t.s.name, Server: server.name, ClientAddr: t.local, ServerAddr: t.remote, client: t}
 }
 
 // connection returns the connection that a packet belongs to, or nil.

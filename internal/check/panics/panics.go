@@ -58,13 +58,13 @@ func (s Stack) raisesItself() bool {
 
 // isSignal reports whether even a catch-all was meant to get the value. The guard's package has declared
 // its type, or a dependency has raised it for its own guard, as a web framework does to abort a handler. A
-// guard of another library is its own too if none of the user's code is involved.
+// guard of another library is its own too if all the code below it was downloaded, as a library or as a program.
 func (s Stack) isSignal(v Value) bool {
 	guard := s.frames[s.guard]
 	if v.Package != "" && strings.HasPrefix(guard.Function, v.Package+".") {
 		return true
 	}
-	involvesUser := slices.ContainsFunc(s.frames[:s.guard], frame.isUsers)
+	involvesUser := slices.ContainsFunc(s.frames[:s.guard], func(f frame) bool { return f.isUsers() && !strings.Contains(f.File, "@v") })
 	return !v.IsMessage && !guard.isUsers() && (s.raisesItself() || !involvesUser)
 }
 

@@ -1,8 +1,10 @@
 package panics
 
 import (
+	"runtime/debug"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/event"
 )
 
@@ -55,6 +57,21 @@ func TestPanicOfDependency(t *testing.T) {
 		s := Stack{frames: c.frames, guard: len(c.frames) - 1}
 		if got := s.Intended(c.value, false); got != c.intended {
 			t.Errorf("%s: Intended = %v, want %v", name, got, c.intended)
+		}
+	}
+}
+
+// etcd closes a connection with panic(err), whether the test embeds it or runs it as a program.
+func TestPanicOfDownloadedProgram(t *testing.T) {
+	programs := linked.Programs
+	t.Cleanup(func() { linked.Programs = programs })
+	linked.Programs = []*linked.Program{{Build: &debug.BuildInfo{Main: debug.Module{Path: "example.com/db"}}}}
+	server := frame{event.Frame{Function: "net/http.(*conn).serve", File: "/go/src/net/http/server.go"}, true}
+	for file, intended := range map[string]bool{"/mod/db@v1.0.0/api/peer.go": true, "/home/db/api/peer.go": false} {
+		handler := frame{event.Frame{Function: "example.com/db/api.serve", File: file}, false}
+		s := Stack{frames: []frame{handler, server}, guard: 1}
+		if got := s.Intended(Value{}, false); got != intended {
+			t.Errorf("%s: Intended = %v, want %v", file, got, intended)
 		}
 	}
 }
