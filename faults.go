@@ -187,9 +187,10 @@ func (in *injector) Injects(class sched.Class, hosts []string, clause string) bo
 		return false
 	}
 	f := life.Fault{Class: class, Hosts: hosts}
-	if class == point.ClassCustom {
+	switch class {
+	case point.ClassCustom:
 		f.Lasts = in.w.faults.hasCustom
-	} else if class == sched.ClassDisk {
+	case sched.ClassDisk:
 		f.Lasts = in.w.hosts.lookup(hosts[0]).diskFails
 	}
 	in.w.supervisor.Fault(f)

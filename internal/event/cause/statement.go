@@ -154,10 +154,6 @@ func LastError(f *event.Failure) string {
 var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pipe|no route to host|unreachable|unavailable|` +
 	`timed out|i/o timeout|deadline exceeded|context canceled|closed network connection|\bEOF\b`)
 
-// unreachable is like outage, without the errors that files and contexts return too.
-var unreachable = regexp.MustCompile(`(?i)connection (refused|reset)|broken pipe|no route to host|no such host|` +
-	`is unreachable|unavailable|timed out|i/o timeout|deadline exceeded|\b(dial|connect)(ing)?\b`)
-
 // IsOutage reports whether a failure has the error of a server that is down or stuck.
 func IsOutage(f *event.Failure) bool { return outage.MatchString(Statement(f)) }
 

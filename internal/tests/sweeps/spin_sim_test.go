@@ -83,8 +83,8 @@ func init() {
 	}
 	child.Tests["long-computation"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			w.Host("a").Do(func() { compute(1e9) })
-			w.Host("b", func() error { compute(1e9); return idle() })
+			w.Host("a").Do(func() { w.Logf("%v", compute(1e9)) })
+			w.Host("b", func() error { w.Logf("%v", compute(1e9)); return idle() })
 			time.Sleep(time.Second)
 		}, dst.Seeds(1))
 	}
