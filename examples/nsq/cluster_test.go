@@ -53,5 +53,5 @@ func TestCluster(t *testing.T) {
 				return nil
 			})
 		})
-	})
+	}, dst.KnownFailure("host lookupd is still running 10s after SIGTERM")) // see the README
 }
