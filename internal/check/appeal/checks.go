@@ -158,7 +158,11 @@ func usualError(h *hearing) *trial.Input {
 		return nil
 	case !isUsual:
 		return nil
-	case symptom.Surges(control.Load, h.run.Checks.Load):
+	case !symptom.Surges(control.Load):
+	case len(h.run.Checks.Narrowed) > 0: // the operations that have paused may be those that lower the share
+		terms.FullMix = true
+		return h.under(terms)
+	default:
 		h.out.Note("that error also occurs without faults, but less than half as often")
 		return nil
 	}

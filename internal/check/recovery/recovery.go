@@ -130,11 +130,12 @@ func (s Symptom) Rare() bool {
 }
 
 // Surges reports whether the symptom's error has over twice its usual share, by more than chance explains.
-func (s Symptom) Surges(usual, now Batch) bool {
+// Only the latest batch counts, since the share of an error that failed writes have caused falls with time.
+func (s Symptom) Surges(usual Batch) bool {
 	const deviations = 4
-	before, after := usual.share(s.Error), now.share(s.Error)
+	before, after := usual.share(s.Error), float64(s.Failures)/float64(s.Calls)
 	mean := min((before+after)/2, 1)
-	variance := mean * (1 - mean) * (1/usual.calls(s.Op) + 1/now.calls(s.Op))
+	variance := mean * (1 - mean) * (1/usual.calls(s.Op) + 1/float64(s.Calls))
 	return !s.Rare() && after > 2*before && after-before > deviations*math.Sqrt(variance)
 }
 

@@ -143,6 +143,31 @@ func TestUsualErrorMustNotSurge(t *testing.T) {
 	dst.Run(t, conflicts(20, 3), dst.Seeds(1), dst.ExpectFailure("still fails .*: conflict"))
 }
 
+// Reads of the keys whose writes have failed stay frequent for as long as nothing else is written.
+func TestFailedWritesAreNoSurge(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		store := w.Host("backend", backend).WaitTCP(7)
+		stored := []bool{false, true, true, true, true, true, true, true}
+		put := op("put", func() error {
+			err := pingOnce()
+			stored = append(stored, err == nil && len(stored)%8 != 0)
+			return err
+		})
+		get := op("get", func() error {
+			if !stored[w.Rand().IntN(len(stored))] {
+				return errors.New("not found")
+			}
+			return nil
+		})
+		clients := w.Host("app").Clients(dst.Workload{Checks: dst.Recovers, Until: 10 * time.Second}, put, get)
+		time.Sleep(time.Second)
+		store.Crash()
+		time.Sleep(4 * time.Second)
+		store.Restart()
+		clients.Wait()
+	}, dst.Seeds(20))
+}
+
 func TestStopMustNotAbandonWorkers(t *testing.T) {
 	dst.Run(t, drains(3*time.Second), dst.Seeds(1))
 	dst.Run(t, drains(time.Hour), dst.Seeds(1), dst.ExpectFailure("host app did not stop cleanly .* WaitGroup"))
