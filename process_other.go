@@ -20,7 +20,7 @@ import (
 // There are no simulated machines on this platform, and no worlds: what
 // follows is never called.
 
-type machine struct{}
+type machine struct{ Serves []uint16 }
 
 func (*machine) Boots() int                      { return 0 }
 func (*machine) Clock() *simtime.Clock           { return nil }
