@@ -175,7 +175,8 @@ func state(e Ending, c Circumstances, seed Outcome) State {
 		return Down
 	}
 	// What is left has ended as the test has asked or allowed.
-	inTrouble := c.BadDisk || c.Troubled && c.Asked == Nothing && e.ByItself() && c.Main != NoMain
+	isSupervised := c.Main == Program || c.Main == Function && c.UnderChaos
+	inTrouble := c.BadDisk || c.Troubled && c.Asked == Nothing && e.ByItself() && isSupervised
 	return restartIf(always || c.Policy != Never && (c.Target || inTrouble))
 }
 

@@ -54,3 +54,17 @@ func TestPanicForLackOfADependency(t *testing.T) {
 		})
 	}
 }
+
+// Without Chaos, the test decides when a function runs again after a panic that it allows.
+func TestAllowedPanicLeavesAFunctionDown(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("db", database(0)).WaitTCP(5432).Crash()
+		api := w.Host("api", func() error { reaches("db"); panic("no database") })
+		downs := 0
+		api.OnDown(func() { downs++ })
+		time.Sleep(5 * time.Second)
+		if downs != 1 {
+			w.Failf("the host has ended %d times, want once", downs)
+		}
+	}, dst.Seeds(1), dst.AllowPanics())
+}

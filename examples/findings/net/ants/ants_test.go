@@ -55,5 +55,5 @@ func TestPanic(t *testing.T) {
 			}
 		})
 		return wrong
-	})
+	}, dst.AllowPanics())
 }

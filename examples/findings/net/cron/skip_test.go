@@ -33,5 +33,5 @@ func TestSkip(t *testing.T) {
 			return fmt.Errorf("the job ran %d times in twelve hours, once a minute was asked for", runs)
 		}
 		return nil
-	})
+	}, dst.AllowPanics())
 }

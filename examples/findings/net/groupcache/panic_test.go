@@ -49,5 +49,5 @@ func TestPanic(t *testing.T) {
 			wrong = errors.Join(errors.New("the page never comes again"), wrong)
 		})
 		return wrong
-	})
+	}, dst.AllowPanics())
 }
