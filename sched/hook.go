@@ -41,13 +41,9 @@ type (
 		Deadlocked func(*World) bool // set by the world: see World.deadlocked
 
 		// The world sets these for livelocks: see pace.go.
-		LimitRush func(w *World, steps uint64)
-		StopAt    func(w *World, step uint64)
-		Rush      func(*World) hook.Rush
-		SpeedUp   func(w *World, factor int64) // shortens steps, computation and the briefest pauses
-		Throttle  func(w *World, bound hook.Pace, from uint64)
-		Unpriced  func(*World) bool // a loop has timed assembly or C again and again, at no cost
-		ExcessOf  func(error) hook.Excess
+		Throttle func(w *World, bound hook.Pace, from uint64)
+		Unpriced func(*World) bool // a loop has timed assembly or C again and again, at no cost
+		ExcessOf func(error) hook.Excess
 
 		Deadline  time.Time     // if not zero, the real time that ends the run; set before it
 		SpinLimit time.Duration // if not 0, it replaces spinLimit; likewise

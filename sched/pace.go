@@ -39,20 +39,23 @@ type pacer struct {
 // sampledSteps is how many further steps show what keeps a run busy.
 const sampledSteps = 2000
 
-// limitRush makes the run end with a [ResourceError] if a rush has more steps.
-func (w *World) limitRush(steps uint64) {
+// LimitRush makes the run end with a [ResourceError] if a rush has more steps.
+func (w *World) LimitRush(steps uint64) {
 	w.pacer.rushLimit = steps
 	w.setMaxSteps()
 }
 
-// stopAt makes the run end with a [ResourceError] after a step.
-func (w *World) stopAt(step uint64) {
+// StopAt makes the run end with a [ResourceError] after a step.
+func (w *World) StopAt(step uint64) {
 	w.pacer.lastStep = step
 	w.setMaxSteps()
 }
 
-// rush returns the current rush, or the one that has ended the run.
-func (w *World) rush() hook.Rush {
+// SpeedUp shortens steps, computation and the briefest pauses by a factor.
+func (w *World) SpeedUp(factor int64) { w.rt.speedup = factor }
+
+// CurrentRush returns the current rush, or the one that has ended the run.
+func (w *World) CurrentRush() hook.Rush {
 	return hook.Rush{Start: time.Duration(w.pacer.rushBegan - Epoch), Steps: w.rt.steps - w.pacer.rushFirst}
 }
 

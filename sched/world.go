@@ -87,10 +87,6 @@ func New(seed uint64) *World {
 	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
 	hook.Of(w).UseFormerNumbers = func() { w.rt.formerNumbers = true }
 	hook.Of(w).WorkFrom = rtWorkFrom
-	hook.Of(w).LimitRush = (*World).limitRush
-	hook.Of(w).StopAt = (*World).stopAt
-	hook.Of(w).Rush = (*World).rush
-	hook.Of(w).SpeedUp = func(w *World, factor int64) { w.rt.speedup = factor }
 	hook.Of(w).Throttle = (*World).throttle
 	hook.Of(w).Unpriced = func(w *World) bool { return w.rt.unpriced }
 	hook.Of(w).ExcessOf = excessOf

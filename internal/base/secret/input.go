@@ -20,7 +20,8 @@ func holdsSettings(name string, size int64) bool {
 	if size > maxSize || slices.Contains(dotenv.ExampleWords, strings.TrimPrefix(extension, ".")) {
 		return false
 	}
-	return isDotenv(name) || extension == "" || extension == name || slices.Contains(settingsExtensions, extension)
+	lacksExtension := extension == "" || extension == name
+	return isDotenv(name) || lacksExtension || slices.Contains(settingsExtensions, extension)
 }
 
 func isDotenv(name string) bool {

@@ -143,7 +143,9 @@ func (s Set) replace(text string, replacement func(name string, size int) string
 func isValue(before, after string) bool {
 	next, _ := utf8.DecodeRuneInString(after)
 	isWhole := !unicode.IsLetter(next) && !unicode.IsDigit(next)
-	return strings.HasSuffix(before, "=") && isWhole || strings.HasSuffix(before, ":") && next == '@'
+	isAssigned := strings.HasSuffix(before, "=") && isWhole
+	isPassword := strings.HasSuffix(before, ":") && next == '@'
+	return isAssigned || isPassword
 }
 
 // match returns the length of the whole or shortened form at the start of text, or 0.
@@ -156,7 +158,10 @@ func (f form) match(text string) int {
 		}
 		n += size
 	}
-	if n == len(f.text) || n >= minPrefix || strings.HasPrefix(text[n:], "…") || n >= minMasked && strings.HasPrefix(text[n:], "*") {
+	isEnough := n == len(f.text) || n >= minPrefix
+	isShortened := strings.HasPrefix(text[n:], "…")
+	isMasked := n >= minMasked && strings.HasPrefix(text[n:], "*")
+	if isEnough || isShortened || isMasked {
 		return n
 	}
 	return 0

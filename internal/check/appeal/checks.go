@@ -44,7 +44,8 @@ func usualTraffic(h *hearing) *trial.Input {
 func stopOrder(h *hearing) *trial.Input {
 	f, terms := h.artifact()
 	stop, earlier := h.run.Checks.FailedStop, h.run.Checks.Stopped
-	if f == nil || stop == nil || f.Key() != stop.Key() || len(earlier) == 0 {
+	failsByStop := f != nil && stop != nil && f.Key() == stop.Key()
+	if !failsByStop || len(earlier) == 0 {
 		return nil
 	}
 	control := h.in
@@ -109,17 +110,24 @@ func narrowedMix(h *hearing) *trial.Input {
 	for _, mix := range h.run.Checks.Narrowed {
 		// A wrong result is wrong in any sequence of operations, so only a lack of progress or a low count
 		// can be due to the mix.
-		mayBeArtifact := isStall(f) && h.stallsAlone(mix) || mix.Counted && f.Kind == event.FailedCheck
+		needsOthers := isStall(f) && h.stallsAlone(mix)
+		mayHaveLowCount := mix.Counted && f.Kind == event.FailedCheck
+		mayBeArtifact := needsOthers || mayHaveLowCount
 		if mayBeArtifact && !h.outlastsMakingUp(f) {
 			terms.FullMix = true
 			terms.Usual = nil
 			return h.under(terms)
 		}
-		if mayBeArtifact || !isStall(f) && h.withoutFaults().failed && !h.consultOperations(trial.Terms{FullMix: true}).failed {
+		if mayBeArtifact || !isStall(f) && h.failsOnlyIfNarrowed() {
 			h.out.Note(fmt.Sprintf("the workload ended with only %s; if the test needs all operations to the end, set Workload.FixedMix", mix.Subset))
 		}
 	}
 	return nil
+}
+
+// failsOnlyIfNarrowed reports whether the fault-free run fails, and passes with all operations.
+func (h *hearing) failsOnlyIfNarrowed() bool {
+	return h.withoutFaults().failed && !h.consultOperations(trial.Terms{FullMix: true}).failed
 }
 
 // stallsAlone reports whether a subset makes no progress without the other operations, even without faults.

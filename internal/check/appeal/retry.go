@@ -13,7 +13,8 @@ const boundlessTrips = 5000
 func retry(h *hearing) *trial.Input {
 	rally := h.run.Rally
 	followsFault := h.run.FirstFault > 0 && rally.At >= h.run.FirstFault
-	if !followsFault || h.run.failed || h.run.Busy || h.Tool {
+	hasPassed := !h.run.failed && !h.run.Busy
+	if !followsFault || !hasPassed || h.Tool {
 		return nil
 	}
 	// The first seed spares all others of a busy test their own control runs.

@@ -29,8 +29,11 @@ func (v *Service) pending() bool {
 // inTrouble reports whether the service has failed or is silent, and has not come back since.
 func (v *Service) inTrouble() bool {
 	p := v.process
-	hasFailed := v.excused != nil && !v.excused.expected && (p.Restarting() || !p.stayedUp(0))
-	return v.pending() && (hasFailed || p.End == nil && v.silent())
+	wasExcused := v.excused != nil && !v.excused.expected
+	isBack := !p.Restarting() && p.stayedUp(0)
+	hasFailed := wasExcused && !isBack
+	isSilent := p.End == nil && v.silent()
+	return v.pending() && (hasFailed || isSilent)
 }
 
 // reach returns the service and all that it depends on, also through other hosts.

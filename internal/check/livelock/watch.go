@@ -31,8 +31,8 @@ func Watch(test Test, net *simnet.Network, limits limit.Set, watch trial.Watch, 
 		return
 	}
 	hook.Of(net).Scripted = test.IsScripted
-	hook.Of(sw).LimitRush(sw, watch.Rush)
-	hook.Of(sw).StopAt(sw, watch.Retry.Step)
+	sw.LimitRush(watch.Rush)
+	sw.StopAt(watch.Retry.Step)
 	if watch.AltersTiming() {
 		e := &experiment{Speedup: watch.Speedup, test: test, net: net, out: out}
 		sw.At(sched.Epoch+int64(e.From), e.begin)
@@ -47,7 +47,7 @@ func Conclude(test Test, net *simnet.Network, excess hook.Excess, out *trial.Out
 		out.BusyInScript = lines[0].host == "" || test.IsScripted(lines[0].host)
 	}
 	if sw := out.World; leavesSteps(sw) {
-		out.Rush = hook.Of(sw).Rush(sw)
+		out.Rush = sw.CurrentRush()
 		out.Rally = hook.Of(net).Rally
 	}
 }
@@ -66,10 +66,10 @@ type experiment struct {
 
 func (e *experiment) begin() {
 	sw := e.out.World
-	hook.Of(sw).SpeedUp(sw, trial.SpeedupFactor)
+	sw.SpeedUp(trial.SpeedupFactor)
 	if e.Client == "" {
-		start := hook.Of(sw).Rush(sw).Start
-		e.stopWhen(func() bool { return hook.Of(sw).Rush(sw).Start != start })
+		start := sw.CurrentRush().Start
+		e.stopWhen(func() bool { return sw.CurrentRush().Start != start })
 		return
 	}
 
