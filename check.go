@@ -112,22 +112,28 @@ func (c *checks) watch() {
 // broken runs the checks and ends the world if one does not hold.
 func (c *checks) broken(checks []check) bool {
 	for i := range checks {
-		if err := checks[i].f(); err != nil && c.violated(i, fmt.Sprintf("%q does not hold: %v", checks[i].name, err)) {
+		if err := checks[i].f(); err != nil && c.violated(i, violationOf(checks[i].name, err)) {
 			return true
 		}
 	}
 	return false
 }
 
+// violationOf returns the failure of a check of [World.Always].
+func violationOf(name string, err error) event.Failure {
+	f := event.Failure{Kind: event.FailedCheck, Grade: event.GradeCheck, Text: fmt.Sprintf("%s: %v", name, err)}
+	f.Message = fmt.Sprintf("%q does not hold: %v", name, err)
+	return f.Reporting(name, err)
+}
+
 // violated records a violation of check i, and reports whether it ends the world. Known violations
 // are recorded once. The check stays in force, since it may yet fail in another way.
-func (c *checks) violated(i int, message string) bool {
+func (c *checks) violated(i int, f event.Failure) bool {
 	w := c.w
 	sched.Enter()
 	defer sched.Leave()
 	violated := &c.always[i]
-	f := event.Failure{Kind: event.FailedCheck, Name: violated.name, Message: message, Grade: event.GradeCheck}
-	if message != violated.known && !w.out.IsKnown(f) {
+	if f.Message != violated.known && !w.out.IsKnown(f) {
 		w.status.fail(f)
 		w.status.stop()
 		return true
@@ -135,7 +141,7 @@ func (c *checks) violated(i int, message string) bool {
 	if violated.known == "" {
 		w.status.fail(f)
 	}
-	violated.known = message
+	violated.known = f.Message
 	return false
 }
 
@@ -200,8 +206,9 @@ func (c *checks) await(pending func() bool) {
 const longestWait = 1 << 62
 
 // Eventually waits until f returns nil. If that takes longer than within, in
-// virtual time, the seed fails with f's last error, and its world ends as with
-// [World.Fatalf]. Name says what is waited for, such as "replicas agree". F is
+// virtual time, the seed fails with f's last error, and the body ends. The
+// ready-made checks still run, unless the test has left a host down or the
+// network faulty. Name says what is waited for, such as "replicas agree". F is
 // called on the calling goroutine, a hundred times in that time (at least each
 // second, at most each millisecond), the last time when it is over.
 //
@@ -215,7 +222,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	defer w.checks.begin()()
 	pending := &openWait{name: name, within: within, start: start, failure: failedCheck("")}
 	defer w.checks.beginWait(pending)()
-	stopWatch := w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(notReturned) })
+	stopWatch := w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(errNotReturned) })
 	defer stopWatch()
 	for {
 		err := f()
@@ -279,7 +286,7 @@ func (w *World) Within(name string, d time.Duration, f func()) {
 
 func (w *World) within(name string, d time.Duration, f func()) {
 	failure := failedCheck(fmt.Sprintf("%q has not returned after %v", name, d))
-	failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
+	failure.Kind, failure.Text = event.TimedOut, name
 	var timer sched.Event
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()

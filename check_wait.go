@@ -1,7 +1,9 @@
 package dst
 
 import (
+	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -25,18 +27,18 @@ type openWait struct {
 	expired   bool
 }
 
-// notReturned stands for the error of an attempt that is still running.
-const notReturned = "its function has not returned"
+// errNotReturned stands for the error of an attempt that is still running.
+var errNotReturned = errors.New("its function has not returned")
 
 // timeout returns the failure of a wait whose time is over.
-func (p *openWait) timeout(reason string) event.Failure {
+func (p *openWait) timeout(err error) event.Failure {
 	f := p.failure
 	f.Kind = event.TimedOut
-	f.Name = event.Shape(p.name)
+	f.Text = fmt.Sprintf("%s: %v", p.name, err)
 	f.Waited = p.within
-	f.Message = fmt.Sprintf("%v: %q still false after %v: %s", f.Place, p.name, p.within, reason)
-	f.Former = fmt.Sprintf("%v: not within %v: %q: %s", f.Place, p.within, p.name, reason)
-	return f
+	f.Message = fmt.Sprintf("%v: %q still false after %v: %v", f.Place, p.name, p.within, err)
+	f.Former = fmt.Sprintf("%v: not within %v: %q: %v", f.Place, p.within, p.name, err)
+	return f.Reporting(p.name, err)
 }
 
 // beginWait notes a wait of the calling goroutine, until end is called.
@@ -56,13 +58,39 @@ func (c *checks) beginWait(p *openWait) (end func()) {
 	}
 }
 
-// expire ends the run with the failure of the calling goroutine's wait.
+// expire records the failure of the calling goroutine's wait, and ends the goroutine. If that is not the
+// body, and the body does not wait for it, it also ends the run.
 func (c *checks) expire(p *openWait, err error) {
+	w := c.w
+	f := p.timeout(err)
 	sched.EnterCall()
 	p.expired = true
-	c.w.out.WaitBegan = p.start
+	w.out.WaitBegan = p.start
+	endsBody := !w.status.cleanedUp && w.waits.awaited(w.status.body) == p.goroutine
+	w.status.givenUp = w.status.givenUp || endsBody
 	sched.LeaveCall()
-	c.w.status.fatal(p.timeout(fmt.Sprint(err)))
+	if !endsBody {
+		w.status.fatal(f)
+	}
+	w.status.report(false, f)
+	c.giveUp()
+}
+
+// giveUp ends the calling goroutine, which is the body or one that the body waits for. The body first makes the
+// checks that can still run. Its deferred calls follow those, since they may close what the operations use.
+func (c *checks) giveUp() {
+	w := c.w
+	sched.Enter()
+	isBody := sched.CurrentGoroutine() == w.status.body
+	w.status.cleanedUp = isBody
+	sched.Leave()
+	if isBody {
+		w.checker.FinishEarly()
+		sched.Enter()
+		w.status.stop()
+		sched.Leave()
+	}
+	runtime.Goexit()
 }
 
 // retry notes a failed attempt of the calling goroutine's innermost wait, if it has one. It ends the
@@ -100,7 +128,7 @@ func (c *checks) blameWait(hang event.Failure) event.Failure {
 		return hang
 	}
 	p := c.waits[i]
-	f := p.timeout("")
+	f := p.timeout(p.last)
 	f.Waited = c.w.sw.Elapsed() - p.start
 	f.Message = fmt.Sprintf("%v: %q still false after %s, at the run's limit of %v: %v", f.Place, p.name, text.Span(f.Waited), hang.Waited, p.last)
 	f.Former = hang.Message

@@ -49,11 +49,13 @@ func (r running) Failing() event.Grade {
 
 // A status says whether a world has failed and how far it is from its end, and records its failures.
 type status struct {
-	w *World
+	w    *World
+	body uint32 // the goroutine of the test's body
 
 	failed    bool        // see failing
 	over      bool        // a failure has ended the world
 	lingering bool        // it has ended the test, and only the panics in progress still count
+	givenUp   bool        // a failed Eventually has ended the body; see checks.giveUp
 	cleanedUp bool        // the body has returned, and its deferred calls have run
 	ended     atomic.Bool // the run is over
 
@@ -245,14 +247,14 @@ func (a adapter) Counts(p *sched.Process, runtimeError bool) bool {
 // or of its caller if the calling function has called [testing.T.Helper].
 func (w *World) Failf(format string, args ...any) {
 	w.in()
-	w.status.report(false, failedCheck(fmt.Sprintf(format, args...)))
+	w.status.report(false, formatted(failedCheck(fmt.Sprintf(format, args...)), format, args))
 }
 
 // Fatalf marks the seed as failed and ends its world. The calling goroutine
 // exits: its deferred calls run as far as they do not wait.
 func (w *World) Fatalf(format string, args ...any) {
 	w.in()
-	w.status.fatal(failedCheck(fmt.Sprintf(format, args...)).CausedBy(args...))
+	w.status.fatal(formatted(failedCheck(fmt.Sprintf(format, args...)), format, args).CausedBy(args...))
 }
 
 func (s *status) fatal(f event.Failure) {

@@ -2,6 +2,7 @@ package dst
 
 import (
 	"runtime"
+	"unicode"
 	_ "unsafe" // for go:linkname
 
 	"github.com/dstkit/dst/internal/event"
@@ -15,14 +16,37 @@ func failedCheck(message string) event.Failure {
 	pcs := make([]uintptr, 1)
 	caller, _ := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)]).Next()
 	call := event.FrameOf(caller)
-	inProgram := call.InProgram()
-	call.Function = "" // saved failures identify a place without it
-	place := outsideHelpers(call, inProgram)
-	f := event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: place.String() + ": " + message}
+	place := outsideHelpers(call, call.InProgram())
+	f := event.Failure{Kind: event.FailedCheck, Place: place, Text: message, Message: place.String() + ": " + message}
 	if place != call {
 		f.Former = call.String() + ": " + message
 	}
 	return f
+}
+
+// formatted completes the failure of Failf or Fatalf. A format without words names nothing, so its failure
+// takes the identity of its error.
+func formatted(f event.Failure, format string, args []any) event.Failure {
+	if hasWords(format) {
+		f.Name = format
+	}
+	return f.Reporting(f.Name, args...)
+}
+
+// hasWords reports whether a format has a letter outside its verbs.
+func hasWords(format string) bool {
+	inVerb := false
+	for _, c := range format {
+		switch {
+		case c == '%':
+			inVerb = !inVerb
+		case unicode.IsLetter(c) && !inVerb:
+			return true
+		case unicode.IsLetter(c):
+			inVerb = false
+		}
+	}
+	return false
 }
 
 // outsideHelpers returns call, a frame of the calling goroutine, or its first caller that is no helper.
@@ -39,10 +63,10 @@ func outsideHelpers(call event.Frame, inProgram bool) event.Frame {
 	}
 	place := call
 	if !inProgram && len(stack) > 0 {
-		place = event.Frame{File: stack[0].File, Line: stack[0].Line}
+		place = stack[0]
 	}
 	for i := 1; i < len(stack) && w.helpers.names[stack[i-1].Function]; i++ {
-		place = event.Frame{File: stack[i].File, Line: stack[i].Line}
+		place = stack[i]
 	}
 	if place == call {
 		sched.LeaveCall()

@@ -66,7 +66,7 @@ func (w *World) failForExits() {
 		if h.Running() || h.Err() == nil {
 			continue
 		}
-		f := event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("host %s failed (%v)", h.name, h.Err())}
+		f := event.Failure{Kind: event.EarlyExit, Host: h.name, Text: h.Err().Error(), Message: fmt.Sprintf("host %s failed (%v)", h.name, h.Err())}
 		sched.Enter()
 		h.lastOutput().AddTo(&f)
 		sched.Leave()

@@ -13,7 +13,6 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/sched"
@@ -148,7 +147,8 @@ func (h *Host) returned(err error) {
 		h.w.log(h, line)
 		h.w.out.Errors.Exited(h.name, line)
 		e.Text = "exited with an error: " + err.Error()
-		e.Failure = &event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)}
+		e.Failure = &event.Failure{Kind: event.EarlyExit, Host: h.name, Text: err.Error()}
+		e.Failure.Message = fmt.Sprintf("main of host %s returned an error: %v", h.name, err)
 	}
 	h.kill(e)
 	leave(true)
@@ -346,12 +346,12 @@ func (h *Host) lastOutput() (out life.Output) {
 	n := len(lines)
 	if n > 0 && h.server.Reason != nil {
 		out.Line = h.server.Reason(lines)
-		out.Words = cause.Gist(out.Line)
+		out.Reason = errlog.Quote(out.Line)
 		out.Clause = fmt.Sprintf("; last output: %.300s", out.Line)
 	} else if n > 0 {
 		out.Line = lines[n-1]
-		out.Words = cause.LastWords(lines)
-		out.Clause = fmt.Sprintf("; last output: %.200q", cmp.Or(errlog.Reason(lines[earlier:]), errlog.Quote(out.Line)))
+		out.Reason = cmp.Or(errlog.Reason(lines[earlier:]), errlog.Quote(out.Line))
+		out.Clause = fmt.Sprintf("; last output: %.200q", out.Reason)
 		out.FormerClause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}
 	if n > 1 {

@@ -87,13 +87,15 @@ func (h *Host) listensOn(protocol string, port uint16) bool {
 func (h *Host) notListening(protocol string, port uint16) event.Failure {
 	sched.Enter()
 	defer sched.Leave()
-	f := event.Failure{Kind: event.TimedOut, Host: h.name, Name: "not listening", Place: event.Innermost(event.Callers())}
+	f := event.Failure{Kind: event.TimedOut, Host: h.name, Place: event.Innermost(event.Callers())}
 	f.Message = fmt.Sprintf("%v: host %s is not listening on %s port %d", f.Place, h.name, protocol, port)
 	if h.m.Process() == nil {
 		h.current.Examined()
 		f.Kind = event.EarlyExit
-		f.Message += ": " + h.whyDown()
+		f.Text = h.whyDown()
+		f.Message += ": " + f.Text
 	} else {
+		f.Name = "is not listening"
 		f.Message += fmt.Sprintf(" after %v; it listens on %s", listenTimeout, h.openPorts())
 	}
 	h.lastOutput().AddTo(&f)

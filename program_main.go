@@ -311,7 +311,7 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 	aborted := strings.HasPrefix(crash.Message, "SIGABRT") // C's way to stop on purpose
 	ending.RuntimeError = crash.Fatal && !aborted || panics.ClassOfText(crash.Message) != panics.Explicit
 	ending.Failure = &event.Failure{
-		Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
+		Kind: event.Panic, Host: h.name, Text: crash.Message, Message: who + " " + ending.Text,
 		Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,
 	}
 	if !ending.RuntimeError {

@@ -71,7 +71,7 @@ func panicked(v any, fatal bool) {
 	detail := cutStack(string(debug.Stack())) // in kernel context, the paths are real
 	failure := func(value string, frames []event.Frame) event.Failure {
 		return event.Failure{
-			Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Message: h.processName(p) + " " + what + ": " + value,
+			Kind: event.Panic, Host: h.label(), Text: value, Message: h.processName(p) + " " + what + ": " + value,
 			Stack: frames, Place: event.Innermost(frames), Detail: detail,
 		}
 	}
@@ -84,8 +84,12 @@ func panicked(v any, fatal bool) {
 	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + message}
 	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit || panics.ClassOfText(last) != panics.Explicit
 	// Only the copies in failures change, since baselines of hunts hold f.
+	origin := f.Stack
+	if firstStack != nil {
+		origin = event.ProgramStack(firstStack)
+	}
+	failures[0] = failure(message, origin)
 	if message != value {
-		failures[0] = failure(message, f.Stack)
 		failures[0].Former = f.Message
 	}
 	if !ending.RuntimeError {
@@ -160,7 +164,7 @@ func (w *World) catches(v panics.Value, entry uintptr, skip int) (panics.Stack, 
 func (s *status) failCaught(v panics.Value, stack []event.Frame, how string) {
 	w := s.w
 	h := hostOf(sched.CurrentProcess())
-	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(v.Text), Stack: stack, Place: event.Innermost(stack)}
+	f := event.Failure{Kind: event.Panic, Host: h.label(), Text: v.Text, Stack: stack, Place: event.Innermost(stack)}
 	if w.request.Recovered != nil {
 		f.Message = v.Text
 		w.request.Recovered(f)
@@ -169,7 +173,7 @@ func (s *status) failCaught(v panics.Value, stack []event.Frame, how string) {
 	if v.Class == panics.Explicit {
 		panics.OmitLogger(&f)
 	}
-	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Key() == f.Key() }) {
+	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Kind == f.Kind && old.Place == f.Place }) {
 		return
 	}
 	f.Message = fmt.Sprintf("%s panicked: %s (%s)", h.processName(currentProcess()), v.Text, how)

@@ -182,8 +182,12 @@ func (h *Host) await(job *task, pending *wait) {
 	sched.LeaveCall()
 	pending.park("Host.Do on " + h.name)
 	sched.EnterCall()
-	defer sched.LeaveCall()
 	delete(w.waits.delegates, caller)
+	givesUp := w.status.givenUp && !w.status.cleanedUp && w.waits.awaited(w.status.body) == caller
+	sched.LeaveCall()
+	if givesUp {
+		w.checks.giveUp()
+	}
 }
 
 func (h *Host) do(job *task, f func()) *wait {

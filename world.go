@@ -127,6 +127,9 @@ func (w *World) main(body func(*World)) {
 		w.faults.trackPoints(point.All)
 		sched.Leave()
 	}
+	sched.EnterCall()
+	w.status.body = sched.CurrentGoroutine()
+	sched.LeaveCall()
 	defer w.status.awaitEnd() // after t.Fatal too
 	body(w)
 	sched.Enter()

@@ -143,7 +143,7 @@ func (c *convergence[C, V]) agreed(nodes []*Node, key string) (first V, err erro
 		case i == 0:
 			first = value
 		case value != first:
-			return first, fmt.Errorf("convergence violated: %q is %#v on node %s, but %#v on node %s", key, first, nodes[0].Name(), value, n.Name())
+			return first, violated("convergence", "%q is %#v on node %s, but %#v on node %s", key, first, nodes[0].Name(), value, n.Name())
 		}
 	}
 	return first, nil

@@ -110,9 +110,9 @@ func (s *sums) compare(_ []*Node, values map[string]int) error {
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		switch value := values[key]; {
 		case value < s.acknowledged[key]:
-			return fmt.Errorf("durability violated: %q is %d, but the acknowledged additions amount to %d", key, value, s.acknowledged[key])
+			return violated("durability", "%q is %d, but the acknowledged additions amount to %d", key, value, s.acknowledged[key])
 		case value > s.attempted[key]:
-			return fmt.Errorf("at most once violated: %q is %d, but all additions amount to %d", key, value, s.attempted[key])
+			return violated("at most once", "%q is %d, but all additions amount to %d", key, value, s.attempted[key])
 		}
 	}
 	return nil

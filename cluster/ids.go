@@ -56,7 +56,7 @@ func (l *idLoad[C]) next(via route[C]) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if first, taken := l.receipts[id]; taken && l.violation == nil {
-		l.violation = fmt.Errorf("uniqueness violated: the ID %q is handed out twice%s%s", id, first, receipt)
+		l.violation = violated("uniqueness", "the ID %q is handed out twice%s%s", id, first, receipt)
 	}
 	l.receipts[id] = receipt
 	return nil

@@ -106,10 +106,10 @@ func (t *trims) compare(entries []string) error {
 	defer t.mu.Unlock()
 	for i, entry := range slices.Backward(entries) {
 		if t.purged[entry] {
-			return fmt.Errorf("trimming violated: it still has %s, which precedes an acknowledged purge", entry)
+			return violated("trimming", "it still has %s, which precedes an acknowledged purge", entry)
 		}
 		if t.bounds[entry] && i > 0 {
-			return fmt.Errorf("trimming violated: it still has %s, although the entries before %s were trimmed", entries[i-1], entry)
+			return violated("trimming", "it still has %s, although the entries before %s were trimmed", entries[i-1], entry)
 		}
 	}
 	return nil

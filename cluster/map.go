@@ -244,7 +244,7 @@ func (l *mapLoad[C]) scanNode(n *Node, keys []string) error {
 	values, err := l.scan(l.patientlyTo(n), keys)
 	for _, key := range keys {
 		if value, listed := values[key]; listed && value == "" {
-			return fmt.Errorf("scan agreement violated: a scan lists a key without a value: %q on node %s", key, n.Name())
+			return violated("scan agreement", "a scan lists a key without a value: %q on node %s", key, n.Name())
 		}
 	}
 	return err
@@ -254,8 +254,8 @@ func (l *mapLoad[C]) check() error { return nameViolation("linearizability", l.m
 
 // nameViolation adds the name of a guarantee to a violation, and returns any other result as it is.
 func nameViolation(guarantee string, err error) error {
-	if _, violated := errors.AsType[*oracle.Violation](err); violated {
-		return fmt.Errorf("%s violated: %w", guarantee, err)
+	if _, ok := errors.AsType[*oracle.Violation](err); ok {
+		return violated(guarantee, "%w", err)
 	}
 	return err
 }

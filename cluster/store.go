@@ -191,11 +191,11 @@ func (l *storeLoad[C]) compareScan(n *Node, gets map[string]string) error {
 	for _, key := range slices.Sorted(maps.Keys(gets)) {
 		switch value, listed := scanned[key]; {
 		case listed && gets[key] == "":
-			return fmt.Errorf("scan agreement violated: a scan lists a key that a get does not find: %q on node %s", key, n.Name())
+			return violated("scan agreement", "a scan lists a key that a get does not find: %q on node %s", key, n.Name())
 		case !listed && gets[key] != "":
-			return fmt.Errorf("scan agreement violated: a scan misses a key that a get finds: %q on node %s", key, n.Name())
+			return violated("scan agreement", "a scan misses a key that a get finds: %q on node %s", key, n.Name())
 		case value != gets[key]:
-			return fmt.Errorf("scan agreement violated: a scan returns %q and a get %q: %q on node %s", value, gets[key], key, n.Name())
+			return violated("scan agreement", "a scan returns %q and a get %q: %q on node %s", value, gets[key], key, n.Name())
 		}
 	}
 	return nil

@@ -105,7 +105,7 @@ func (l *transactionLoad[C]) catchUp(nodes []*Node) func() error {
 		}
 		for _, element := range committed[key] {
 			if !slices.Contains(read[0].List, element) {
-				return fmt.Errorf("durability violated: the %s misses the committed %q in %q, which has %d elements", via.client, element, key, len(read[0].List))
+				return violated("durability", "the %s misses the committed %q in %q, which has %d elements", via.client, element, key, len(read[0].List))
 			}
 		}
 		return nil

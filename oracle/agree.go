@@ -37,8 +37,15 @@ next:
 		b.WriteString(strings.Join(g, " = "))
 	}
 	one, other := groups[0][0], groups[1][0]
-	return fmt.Errorf("%d states differ (%s); - is only in %s, + only in %s:\n%s", len(groups), b.String(), one, other, Diff(states[one], states[other], options...))
+	const format = "%d states differ (%s); - is only in %s, + only in %s:\n%s"
+	return disagreement(fmt.Sprintf(format, len(groups), b.String(), one, other, Diff(states[one], states[other], options...)))
 }
+
+// A disagreement is the error of [Agree].
+type disagreement string
+
+func (d disagreement) Error() string     { return string(d) }
+func (d disagreement) Guarantee() string { return "agreement" }
 
 // maxDiff limits the length of a diff, in lines.
 const maxDiff = 40

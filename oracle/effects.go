@@ -215,9 +215,9 @@ func (a *audit[K]) unwanted() error {
 	for _, id := range a.found {
 		switch list := a.requests[id]; {
 		case len(list) == 0:
-			return a.violation(nil, "invented effect: %s is present, but was never requested", show(id))
+			return a.violation(nil, "invented effect", "%s is present, but was never requested", show(id))
 		case !slices.ContainsFunc(list, func(o op) bool { return o.outcome != failed }):
-			return a.violation(list, "refused effect: %s is present, but its request was refused", show(id))
+			return a.violation(list, "refused effect", "%s is present, but its request was refused", show(id))
 		}
 	}
 	return nil
@@ -226,7 +226,7 @@ func (a *audit[K]) unwanted() error {
 func (a *audit[K]) repeated() error {
 	for _, id := range a.found {
 		if n := a.count[id]; n > 1 {
-			return a.violation(a.requests[id], "repeated effect: %s is present %d times", show(id), n)
+			return a.violation(a.requests[id], "repeated effect", "%s is present %d times", show(id), n)
 		}
 	}
 	return nil
@@ -248,7 +248,7 @@ func (a *audit[K]) reordered() error {
 		for _, o := range list {
 			// A retry may restore an effect that a power loss has taken.
 			if o.outcome == done && o.ret < latest.call && !a.losable[o.id] {
-				return a.violation([]op{o, latest}, "reordered effect: %s precedes %s, which had been acknowledged before its request", show(leading), show(id))
+				return a.violation([]op{o, latest}, "reordered effect", "%s precedes %s, which had been acknowledged before its request", show(leading), show(id))
 			}
 		}
 		if first := list[slices.IndexFunc(list, func(o op) bool { return o.outcome != failed })]; first.call > latest.call {
@@ -272,7 +272,7 @@ func (a *audit[K]) partial() error {
 			})
 		})
 		if present >= 0 {
-			return a.violation([]op{o}, "partial effect: %s is present, but %s of the same request is missing", show(ids[present]), show(ids[absent]))
+			return a.violation([]op{o}, "partial effect", "%s is present, but %s of the same request is missing", show(ids[present]), show(ids[absent]))
 		}
 	}
 	return nil
@@ -293,12 +293,12 @@ func (a *audit[K]) missing() error {
 	case 0:
 		return nil
 	case 1:
-		return a.violation(a.requests[lost[0]], "missing effect: %s was acknowledged, but is not present", show(lost[0]))
+		return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present", show(lost[0]))
 	}
-	return a.violation(a.requests[lost[0]], "missing effect: %s was acknowledged, but is not present (%d are missing in all)", show(lost[0]), len(lost))
+	return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present (%d are missing in all)", show(lost[0]), len(lost))
 }
 
-func (a *audit[K]) violation(requests []op, format string, args ...any) error {
+func (a *audit[K]) violation(requests []op, kind, format string, args ...any) error {
 	v := violation(slices.Clone(requests), len(requests), func(o *op) string {
 		text := "request " + show(o.value)
 		if ids := idsOf[K](*o); len(ids) == 1 {
@@ -309,6 +309,7 @@ func (a *audit[K]) violation(requests []op, format string, args ...any) error {
 		}
 		return text
 	}, "")
-	v.headline = fmt.Sprintf(format, args...)
+	v.guarantee = kind
+	v.headline = kind + ": " + fmt.Sprintf(format, args...)
 	return v
 }

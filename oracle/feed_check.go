@@ -233,7 +233,7 @@ func (a *feedAudit) violation(guarantee string, evidence []op, format string, ar
 	sortByCall(evidence)
 	evidence = slices.CompactFunc(evidence, func(x, y op) bool { return x.id == y.id })
 	v := violation(evidence, len(a.ops), feedText, "")
-	v.headline = violated(guarantee, fmt.Sprintf(format, args...))
+	v.violates(guarantee, fmt.Sprintf(format, args...))
 	return v
 }
 

@@ -88,7 +88,7 @@ func contradiction[T fmt.Stringer](guarantee, problem string, events ...*event[T
 		}
 	}
 	v := violation(ops, len(ops), func(o *op) string { return texts[o.id] }, "")
-	v.headline = violated(guarantee, problem)
+	v.violates(guarantee, problem)
 	return v
 }
 

@@ -258,6 +258,6 @@ func (b *breach) violation() error {
 		ops = append(ops, s.op)
 	}
 	v := violation(ops, len(ops), func(o *op) string { return fmt.Sprint(o.value) }, "")
-	v.headline = violated(b.guarantee, b.problem)
+	v.violates(b.guarantee, b.problem)
 	return v
 }

@@ -72,7 +72,7 @@ func (e *Effects[K]) CompareReplica(name string, found []K) error {
 			continue
 		}
 		if v, ok := rule.check().(*Violation); ok { //nolint:errorlint // the checks do not wrap it
-			v.headline = violated(rule.guarantee, "on replica "+name+", "+v.headline)
+			v.violates(rule.guarantee, "on replica "+name+", "+v.headline)
 			return e.r.noteComparison(v)
 		}
 	}

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,9 +16,14 @@ type Violation struct {
 	Of  int      // how many there were
 	Why string   // if there is more to say
 
-	core     []op   // those of Ops
-	headline string // replaces the usual first line
+	core      []op   // those of Ops
+	headline  string // replaces the usual first line
+	guarantee string
 }
+
+// Guarantee returns the name of what was violated, such as "durability". dst gives each guarantee its own row
+// in a report.
+func (v *Violation) Guarantee() string { return cmp.Or(v.guarantee, "linearizability") }
 
 func (v *Violation) Error() string {
 	var b strings.Builder
@@ -48,9 +54,11 @@ func (v *Violation) Error() string {
 	return b.String()
 }
 
-// violated returns a headline that names a guarantee. Failures are told apart by the words before
-// the colon, so those have no names or numbers.
-func violated(guarantee, problem string) string { return guarantee + " violated: " + problem }
+// violates gives the violation a guarantee, and a headline that names it.
+func (v *Violation) violates(guarantee, problem string) {
+	v.guarantee = guarantee
+	v.headline = guarantee + " violated: " + problem
+}
 
 // An Undecided is the error of a check that gave up: the search for an order took too many steps.
 type Undecided struct{ Of int }

@@ -81,7 +81,7 @@ func (s *system) causeOf(f event.Failure) string {
 			return l.Name
 		}
 	}
-	return "unlabelled: " + cause.Gist(f.Message)
+	return "unlabelled: " + cause.Of(&f).PlainWords()
 }
 
 // tables returns the totals of the systems, and the rates of their causes with the rarest first.

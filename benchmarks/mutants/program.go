@@ -143,9 +143,9 @@ func judge(runs []report.Seed, seeds int) (result, error) {
 		}
 		f := run.Failures[0]
 		if f.Kind == event.ToolError || f.Kind == event.Divergence {
-			return result{}, fmt.Errorf("dst could not judge seed %d: %s", run.Seed, f.Identity())
+			return result{}, fmt.Errorf("dst could not judge seed %d: %s", run.Seed, f.Headline())
 		}
-		return result{Caught: true, Seed: run.Seed, Kind: f.Kind, Failure: f.Identity()}, nil
+		return result{Caught: true, Seed: run.Seed, Kind: f.Kind, Failure: f.Headline()}, nil
 	}
 	if len(runs) != seeds {
 		return result{}, fmt.Errorf("expected %d seeds within the CPU budget, found %d", seeds, len(runs))

@@ -153,7 +153,6 @@ func (c *reportCommand) overview(results *merge.Results, hunts *hunt.Merged) (*r
 	} else if err != nil {
 		return nil, err
 	}
-	results.Recall(earlier)
 	o := hunts.AddTo(results.Overview())
 	if isFirst {
 		o.Notices = append(o.Notices, report.Remark{Message: c.earlier + " does not exist, so every cause is new"})

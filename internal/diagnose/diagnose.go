@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
@@ -41,6 +42,7 @@ type Result struct {
 	Slow     bool            // see [shrink.Search]
 	Faults   int             // of Chaos in that run
 	Passes   string          // see [shrink.Search.Statistics]
+	Reruns   []cause.Symptom // see [shrink.Search.Symptoms]
 }
 
 // A PostponedError ends a [Provisional] turn.
@@ -190,6 +192,7 @@ func (q *inquiry) result(d *report.Diagnosis) *Result {
 	return &Result{
 		Diagnosis: d, Plan: scenario.Plan(s.Plan()), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
 		Size: shrink.Size(s.Made()), Faults: s.ChaosFaults(), Slow: q.search.Options().Slow, Passes: s.Statistics(),
+		Reruns: s.Symptoms(),
 	}
 }
 
@@ -225,7 +228,7 @@ func (q *inquiry) recordMinimized() error {
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true, Inputs: len(q.inputs.Keys) > 0}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {
-		return NotReproduced(q.search.Options().Target.Key.Kind)
+		return NotReproduced(q.search.Options().Target.Kind)
 	}
 	q.search.Accept(q.search.Plan(), summary.Decisions)
 	q.examine(q.shown.Events, q.shown.Failures[0])

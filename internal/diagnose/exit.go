@@ -3,10 +3,10 @@ package diagnose
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -53,8 +53,8 @@ func quoteOutput(events []*event.Event, host string) (details []string) {
 	output = errlog.UpToExit(output)
 	shown := last(output, maxOutput)
 	// Other goroutines may log between an error and the exit.
-	if !slices.ContainsFunc(shown, cause.LooksLikeError) {
-		errors := filter(last(output, 10*maxOutput), cause.LooksLikeError)
+	if !slices.ContainsFunc(shown, looksLikeError) {
+		errors := filter(last(output, 10*maxOutput), looksLikeError)
 		shown = slices.Concat(last(errors, 1), shown)
 	}
 	for i, line := range shown {
@@ -65,4 +65,10 @@ func quoteOutput(events []*event.Event, host string) (details []string) {
 		details = append(details, label+text.Shorten(errlog.Quote(line), 200))
 	}
 	return details
+}
+
+// looksLikeError reports whether a line of a program's output may report an error.
+func looksLikeError(line string) bool {
+	s := strings.ToLower(line)
+	return strings.Contains(s, "err") || strings.Contains(s, "fail") || strings.Contains(s, "fatal")
 }

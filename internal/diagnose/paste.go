@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
@@ -32,8 +33,10 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 		// The message may differ, as by "after the faults".
 		r := q.paste(script, seed).Summary()
 		// Without Chaos, an exit may only be noticed. The failure that it has displaced then shows it.
-		displaced := q.failure.Kind == event.EarlyExit && q.failure.Displaced != nil && r.Key == q.failure.Displaced.Key()
-		if r.Key != q.search.Options().Target.Key && !displaced || r.Expected != q.search.Options().Target.Expected {
+		displaced := q.failure.Kind == event.EarlyExit && q.failure.Displaced != nil && r.Symptom.Check() == cause.Of(q.failure.Displaced).Check()
+		target := q.search.Options().Target
+		atSameCheck := r.Symptom.Check() == target.Symptom.Check() || displaced
+		if !atSameCheck || r.Hindered || r.Expected != target.Expected {
 			return false
 		}
 		d.Scenario, d.ScenarioSeed = script.Source(), &seed

@@ -44,7 +44,7 @@ const SpinLimit = time.Second
 // spinLimit returns the value of [trial.Input.SpinLimit] for the search. A failure of another kind may
 // follow a long computation.
 func (c *Case) spinLimit() time.Duration {
-	if c.Failed.Failures[0].Key().IsSpin() {
+	if c.Failed.Failures[0].IsSpin() {
 		return SpinLimit
 	}
 	return 0

@@ -39,8 +39,8 @@ func (r DataRace) Failure() Failure {
 	slices.SortFunc(places, func(a, b Frame) int { return cmp.Or(cmp.Compare(a.Function, b.Function), a.Line-b.Line) })
 	var functions, lines []string
 	for _, p := range places {
-		functions = append(functions, p.Func())
+		functions = append(functions, p.Declaration())
 		lines = append(lines, fmt.Sprintf("%s (%v)", p.Func(), p))
 	}
-	return Failure{Kind: Race, Name: strings.Join(functions, " "), Message: "data race: " + strings.Join(lines, " and "), Detail: r.Text}
+	return Failure{Kind: Race, Name: "data race: " + strings.Join(functions, " and "), Message: "data race: " + strings.Join(lines, " and "), Detail: r.Text}
 }

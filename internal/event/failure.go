@@ -72,15 +72,13 @@ type Failure struct {
 	// Waited is how long Eventually or the limit of virtual time has waited in vain, or 0.
 	Waited time.Duration `json:"-"`
 
-	// Name distinguishes failures of one kind at one place, as the name of an invariant does.
+	// Name is what was checked, if that has a name: the format of Failf, the guarantee of an oracle, or the
+	// kind and origin of a leak. It has no values of the run.
 	Name string `json:"name,omitempty"`
-	// Check, if set, is Name without the operation that happened to fail.
-	Check string `json:"check,omitempty"`
-	// Brief, if set, identifies the failure in place of Message, which then quotes further values.
+	// Text is the part of Message that says what the program did, such as an error or the value of a panic.
+	Text string `json:"text,omitempty"`
+	// Brief, if set, is the part of Message that a hunt's baseline holds.
 	Brief string `json:"brief,omitempty"`
-	// If the failure is an outage, these describe a process that has failed by itself.
-	AfterExit  string `json:"afterExit,omitempty"` // its last words
-	ExitStatus int    `json:"exitStatus,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
 	Former string `json:"-"`
 	// Unfiltered is Message with its secrets, if it has any. Patterns and older files may name them.
@@ -117,18 +115,11 @@ func (f Failure) CausedBy(values ...any) Failure {
 	return f
 }
 
-// A Key is equal for failures of the same check.
-type Key struct {
-	Kind  FailureKind `json:"kind"`
-	Place Frame       `json:"place,omitzero"`
-	Name  string      `json:"name,omitempty"`
-}
-
 // NamesPlace reports whether the message starts with the place. That of a hang does not.
 func (f *Failure) NamesPlace() bool { return strings.HasPrefix(f.Message, f.Place.String()+": ") }
 
-// Identity returns the first line of Brief, or else of Message.
-func (f *Failure) Identity() string {
+// Headline returns the first line of Brief, or else of Message.
+func (f *Failure) Headline() string {
 	line, _, _ := strings.Cut(cmp.Or(f.Brief, f.Message), "\n")
 	return line
 }
@@ -144,39 +135,13 @@ func (f *Failure) HideSecrets() {
 	if hidden := set.Text(f.Message); hidden != f.Message {
 		f.Message, f.Unfiltered = hidden, f.Message
 	}
-	for _, text := range []*string{&f.Name, &f.Check, &f.Brief, &f.AfterExit} {
+	for _, text := range []*string{&f.Name, &f.Text, &f.Brief} {
 		*text = set.Text(*text)
 	}
 }
 
-// OnFirstReplica returns the failure as the first host with the same main would have it. Replicas are
-// values, like numbers.
-func (f *Failure) OnFirstReplica() *Failure {
-	if f.ReplicaOf == "" {
-		return f
-	}
-	moved := *f
-	moved.Host = f.ReplicaOf
-	moved.ReplicaOf = ""
-	moved.Message = strings.Replace(f.Message, "host "+f.Host+" ", "host "+f.ReplicaOf+" ", 1)
-	moved.Brief = strings.Replace(f.Brief, "host "+f.Host+" ", "host "+f.ReplicaOf+" ", 1)
-	if check, ok := strings.CutSuffix(f.Name, " of "+f.Host); ok {
-		moved.Name = check + " of " + f.ReplicaOf
-	}
-	return &moved
-}
-
-// Key returns the identity of the check that failed.
-func (f *Failure) Key() Key {
-	f = f.OnFirstReplica()
-	if f.Name == "" && f.Place == (Frame{}) {
-		return Key{Kind: f.Kind, Name: Shape(f.Identity())}
-	}
-	return Key{f.Kind, f.Place, f.Name}
-}
-
 // IsSpin reports whether the failure is that of a goroutine without a scheduling point.
-func (k Key) IsSpin() bool { return k.Kind == Runaway && k.Name == Spin }
+func (f *Failure) IsSpin() bool { return f.Kind == Runaway && f.Name == Spin }
 
 // Shape returns the first line of a message without the words that contain digits, which are
 // mostly values that differ from run to run.
@@ -200,19 +165,4 @@ func Words(s string) []string {
 		words[i] = strings.Trim(words[i], ".")
 	}
 	return words
-}
-
-// Topic returns the phrase with which a user's message starts, such as "lost write" in "lost
-// write: x=1", or "". It separates the failures of a test that reports all from one line.
-func Topic(message string) string {
-	line, _, _ := strings.Cut(message, "\n")
-	topic, _, _ := strings.Cut(line, ": ")
-	first, _, _ := strings.Cut(topic, " ")
-	switch {
-	case topic == "panic": // recovered by the test
-		return Shape(line)
-	case len(first) < 4 || strings.ContainsFunc(topic, func(c rune) bool { return c != ' ' && !unicode.IsLetter(c) }):
-		return ""
-	}
-	return topic
 }

@@ -41,6 +41,9 @@ func LastTraceback(lines []string) (c Traceback, ok bool) {
 	}
 	c.Text = strings.Join(lines[:end], "\n")
 	for _, call := range ParseDump(strings.Join(lines[first:end], "\n")) {
+		if call.Function == "panic" && !c.Fatal { // the frames above it are those of a deferred call that panics again
+			c.Stack = nil
+		}
 		if !call.Creator && call.InProgram() && call.File != "_cgo_gotypes.go" {
 			c.Stack = append(c.Stack, call.Frame)
 		}

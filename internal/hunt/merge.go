@@ -172,7 +172,7 @@ func (m *Merged) addFinding(s *shard, kind string, f *ci.Finding) {
 
 // symptomOf identifies a finding as a baseline does, by its line of source.
 func symptomOf(f *ci.Finding) cause.Symptom {
-	return cause.Symptom{Key: event.Key{Place: event.Frame{File: f.File, Line: f.Line}}, Wording: f.ID}
+	return cause.Symptom{Place: event.Frame{File: f.File, Line: f.Line}, Wording: f.ID}
 }
 
 // addOccurrence adds an occurrence to a finding, or its seeds to the one for the same test.
@@ -222,10 +222,10 @@ func newRow(id report.TestID, k ci.Kind, f *ci.Finding, o *ci.Occurrence) *repor
 	if k.ID == raceRule {
 		symptom.Kind = event.Race
 	}
-	row := &report.Row{TestID: id, Checks: []cause.Symptom{symptom}, Needs: k.ID, Reports: []*report.Report{&o.Report}, Detail: o.Summary()}
+	row := &report.Row{TestID: id, Checks: []cause.Example{{Symptom: symptom, Message: f.Cause}}, Needs: k.ID, Reports: []*report.Report{&o.Report}, Detail: o.Summary()}
 	row.Group = report.Group{Message: k.Prefix + f.Cause, Known: true, Mildest: o.Seed}
 	if id.Test != "" {
-		row.Checks[0].Place.Function = o.Subtest
+		row.Checks[0].Subject = o.Subtest
 		row.Message = k.Prefix + o.Failures[0].Message
 		row.Seeds = uint64(max(o.Failed, 1)) //nolint:gosec // it is positive
 		row.Ran = max(o.Ran, row.Seeds)

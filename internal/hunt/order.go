@@ -172,7 +172,7 @@ func (g *group) findMisfits(ctx context.Context, seeds []*seed) (misfits []*Test
 // addFailure records a failing order, and runs it again if its failure is new.
 func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Duration) error {
 	same := func(f orderFailure) bool {
-		return f.failure.Identity() == s.failure.Identity() && slices.Equal(f.failedTests(), s.failedTests())
+		return f.failure.Headline() == s.failure.Headline() && slices.Equal(f.failedTests(), s.failedTests())
 	}
 	if slices.ContainsFunc(g.failures, same) {
 		g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation

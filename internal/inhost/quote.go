@@ -82,7 +82,7 @@ func joinLines(message string) string {
 // the rest of an error tends to contain values that vary between runs.
 func expand(f event.Failure, message string) event.Failure {
 	if full := failure(f.Kind, f.Place, message).Message; message != "" && full != f.Message {
-		f.Brief, f.Message = f.Identity(), full
+		f.Brief, f.Message = f.Headline(), full
 	}
 	return f
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 )
@@ -23,8 +22,8 @@ type Group struct {
 	Mildest uint64            `json:"mildest"`          // the seed that was diagnosed, or else the cheapest
 	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
 	Free    uint64            `json:"faultFree,omitempty"`
-	Others  []string          `json:"-"` // messages of its seeds that are worded differently
-	Apart   bool              `json:"-"` // its seeds lack the faults that the other rows with its message require
+	Others  []string          `json:"otherMessages,omitempty"` // that differ in more than words that vary
+	Apart   bool              `json:"-"`                       // its seeds lack the faults that the other rows with its message require
 
 	Uncounted bool  `json:"-"`               // the faults of its seeds were not recorded
 	Trend     Trend `json:"trend,omitempty"` // if there is an earlier report
@@ -34,7 +33,7 @@ type Group struct {
 
 	Alternatives []*cause.Requirements `json:"-"` // of the minimized seeds that need other faults than those of Cause
 	Saved        string                `json:"-"` // the saved failure whose diagnosis the row shows, or ""
-	Failure      event.Key             `json:"-"` // that has the message
+	Failure      cause.Symptom         `json:"-"` // that has the message
 }
 
 // IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.

@@ -93,10 +93,10 @@ type Outcome struct {
 type Row struct {
 	TestID
 	Group
-	Checks []cause.Symptom `json:"checks"` // of its messages, by which a later report recognizes it
+	Checks []cause.Example `json:"checks"` // its messages, by which a later report recognizes it
 	Ran    uint64          `json:"ran"`    // the seeds of the latest sweep in which it occurred
 
-	Consequences []string `json:"consequences,omitempty"` // see [Sample]
+	Consequences []cause.Example `json:"consequences,omitempty"` // see [Sample]
 
 	// These fields are for a cause of an earlier report.
 	Earlier float64 `json:"earlierRate,omitempty"` // the fraction of seeds that failed there, if it is ongoing
@@ -113,16 +113,6 @@ type Row struct {
 	Detail   string       `json:"-"` // the description of a hunt's finding
 	First    uint64       `json:"-"` // seed, if it has any and is not known
 	Families point.Family `json:"-"` // of the faults that its seeds may have had
-}
-
-// Causes returns the row's cause with each of its checks.
-func (r *Row) Causes() []cause.Cause {
-	var list []cause.Cause
-	seen := cause.Seen{Symptoms: r.Checks, Seeds: r.Seeds}
-	for _, check := range r.Checks {
-		list = append(list, cause.Cause{Symptom: check, Seen: seen, Requires: r.Cause, Faults: r.Families})
-	}
-	return list
 }
 
 // NeededFaults returns the faults that the cause requires. Unless it requires none, it adds those that all

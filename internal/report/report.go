@@ -63,15 +63,20 @@ type Case struct {
 	Text string `json:"text"`
 }
 
-// Key identifies the check that failed.
-func (r *Report) Key() event.Key { return r.Failures[0].Key() }
-
 // Symptom returns the symptom of the first failure.
 func (r *Report) Symptom() cause.Symptom {
 	if r.Sampled != nil {
 		return *r.Sampled
 	}
 	return cause.Of(&r.Failures[0])
+}
+
+// DescribedSymptom is like Symptom, for the first failure that [Report.Described] returns.
+func (r *Report) DescribedSymptom() cause.Symptom {
+	if r.Sampled != nil {
+		return *r.Sampled
+	}
+	return cause.Of(&r.Described()[0])
 }
 
 // Summary returns the message of the first failure that [Report.Described] returns, in one line.

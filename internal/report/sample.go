@@ -49,10 +49,10 @@ type Sample struct {
 	Verdict Verdict       `json:"verdict"`
 	Steps   uint64        `json:"steps"`
 	Took    time.Duration `json:"took"`
-	Ignore  string        `json:"after,omitempty"` // the failures that came first: see [trial.Mode]
+	After   string        `json:"after,omitempty"` // the failure of the seed that came first, if this is a later one
 
-	// Consequences are the later messages of the run that have no samples: see [cause.IsConsequence].
-	Consequences []string `json:"consequences,omitempty"`
+	// Consequences are the later failures of the run that have no samples: see [cause.IsConsequence].
+	Consequences []cause.Example `json:"consequences,omitempty"`
 
 	// These fields are from [trial.Faults].
 	Faults   int          `json:"faults,omitempty"`
@@ -62,15 +62,17 @@ type Sample struct {
 }
 
 // Later reports whether another failure of the seed came first.
-func (x Sample) Later() bool { return x.Ignore != "" }
+func (x Sample) Later() bool { return x.After != "" }
+
+// Example returns the sample's symptom and message.
+func (x *Sample) Example() cause.Example {
+	return cause.Example{Symptom: x.Symptom, Message: x.Message}
+}
 
 // IsDiagnosable reports whether reruns can explain the failure. Those of a runaway are worth their cost
 // only if they can remove faults.
 func (x Sample) IsDiagnosable() bool {
 	if x.Symptom.Kind == event.Runaway && x.Faults == 0 {
-		return false
-	}
-	if x.Later() && strings.Contains("\n"+x.Ignore, "\n"+cause.Gist(x.Message)+"\n") { // its reruns would ignore it too
 		return false
 	}
 	return x.Verdict == Failed && x.Symptom.Kind.Repeats()
@@ -93,54 +95,36 @@ func CompareSamples(a, b *Sample) int {
 	return cmp.Or(falseFirst(a.Later(), b.Later()), cmp.Compare(a.Cost(a.Faults), b.Cost(b.Faults)))
 }
 
-// Samples returns a sample for each cause of a run. Only a run that has failed has more than one.
+// Samples returns a sample for each different failure of a run. Only a run that has failed has more than one.
 func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
 	var list []*Sample
 	var sampled []*event.Failure // of each sample
-	var symptoms []cause.Symptom
+	var seen cause.Messages
 	for i := range s.Failures {
 		f := &s.Failures[i]
+		x := cause.ExampleOf(f)
 		counts := i == 0 && s.Verdict != Expected || i > 0 && s.Verdict != Known
-		symptom := cause.Of(f)
-		if isRepetition(symptom, symptoms) {
-			continue
-		}
-		symptoms = append(symptoms, symptom)
-		if !counts {
+		if isNew := seen.Add(x); !isNew || !counts {
 			continue
 		}
 		origin := slices.IndexFunc(sampled, func(earlier *event.Failure) bool { return cause.IsConsequence(f, earlier) })
 		if origin >= 0 {
-			list[origin].Consequences = append(list[origin].Consequences, cause.Summary(f.Message))
+			list[origin].Consequences = append(list[origin].Consequences, x)
 			continue
 		}
-		sampled = append(sampled, f)
-		list = append(list, &Sample{
-			Seed: s.Seed, Symptom: symptom, Message: cause.Summary(f.Message), Error: cause.LastError(f),
-			Verdict: s.Verdict, Steps: s.Steps, Took: took, Ignore: Ignoring(s.Failures[:i]),
+		sample := &Sample{
+			Seed: s.Seed, Symptom: x.Symptom, Message: x.Message, Error: cause.LastError(f),
+			Verdict: s.Verdict, Steps: s.Steps, Took: took,
 			Faults: faults.Total, Families: faults.All(), Profile: faults.Profile,
 			Kinds: strings.Join(slices.Sorted(maps.Keys(faults.Kinds)), "\n"),
-		})
+		}
+		if i > 0 {
+			sample.After = cmp.Or(seen.Examples[0].Message, string(s.Failures[0].Kind))
+		}
+		sampled = append(sampled, f)
+		list = append(list, sample)
 	}
 	return list
-}
-
-// isRepetition reports whether a symptom adds nothing to the earlier ones of its run. A few that differ in
-// a word are kept, since that word may be more than a key.
-func isRepetition(s cause.Symptom, earlier []cause.Symptom) bool {
-	const mostAlike = 4
-	alike := slices.DeleteFunc(slices.Clone(earlier), func(other cause.Symptom) bool { return !s.Like(other) })
-	return len(alike) >= mostAlike || slices.ContainsFunc(alike, func(other cause.Symptom) bool { return other.Words() == s.Words() })
-}
-
-// Ignoring returns the value of [trial.Mode.Ignore] for some failures.
-func Ignoring(failures []event.Failure) string {
-	var lines []string
-	for _, f := range failures {
-		lines = append(lines, cause.Gist(f.Message)+"\n")
-	}
-	slices.Sort(lines)
-	return strings.Join(slices.Compact(lines), "")
 }
 
 // A Finding is the result of a diagnosis. It is recorded before that begins, so that one which ends
@@ -153,14 +137,17 @@ type Finding struct {
 	Cause     *cause.Requirements `json:"cause,omitempty"`     // nil unless minimization has found it
 	Size      int                 `json:"size,omitempty"`      // the faults of Chaos in the minimized run
 	Decisions int                 `json:"decisions,omitempty"` // of any kind in that run
-	Follows   []cause.Symptom     `json:"follows,omitempty"`   // the ignored failures that the minimized run still has
+	Follows   []cause.Symptom     `json:"follows,omitempty"`   // the other failures that the minimized run still has
+	Reruns    []cause.Symptom     `json:"reruns,omitempty"`    // the failure with other values
 }
 
-// Explains reports whether a seed with some faults and a wording can have the finding's cause, which must
-// be known. A cause with a line has one message.
-func (f *Finding) Explains(faults point.Family, wording string) bool {
-	sameWords := f.Cause.Line == "" || f.Failure.Words() == cause.Symptom{Wording: wording}.Words()
-	return f.Cause.FitsFaults(faults, f.Failure.Kind) && sameWords
+// Explains reports whether a sample can have the finding's cause, which must be known. A cause with a line has
+// one message.
+func (f *Finding) Explains(x *Sample) bool {
+	if !f.Cause.FitsFaults(x.Families) {
+		return false
+	}
+	return f.Cause.Line == "" || f.Failure.PlainWords() == x.Symptom.PlainWords()
 }
 
 // Matches reports whether a seed has the very faults of the finding's cause, and not only similar ones.

@@ -68,8 +68,8 @@ func (t *table) addRow(g Group, faults string) {
 		line = cmp.Or(title, "(no message)")
 	}
 	t.add(fmt.Sprint(g.Seeds), g.examples(), line)
-	if place := g.Failure.Place; g.Failure.Kind == event.Panic && place.File != "" {
-		t.add("", "in", fmt.Sprintf("%s  %v", place.Func(), place))
+	if f := g.Failure; (f.Kind == event.Panic || f.Kind == event.Hang) && f.Place.File != "" {
+		t.add("", "in", fmt.Sprintf("%s  %v", cmp.Or(f.Function, f.Place.Func()), f.Place))
 	}
 	if !fits {
 		t.add("", "faults", faults)

@@ -29,7 +29,7 @@ const (
 func Blocks(reports []*Report) string {
 	var summaries, blocks []string
 	for _, r := range reports {
-		outnumbers := func(other *Report) bool { return len(other.Seeds) > len(r.Seeds) && other.Symptom() == r.Symptom() }
+		outnumbers := func(other *Report) bool { return len(other.Seeds) > len(r.Seeds) && other.Symptom().Same(r.Symptom()) }
 		isVariant := r.Saved == "" && slices.ContainsFunc(reports, outnumbers)
 		if r.Printed || isVariant || len(blocks) == fullBlocks {
 			summaries = append(summaries, r.abstract()+"\n")
@@ -50,9 +50,9 @@ func (r *Report) abstract() string {
 	if !r.Printed {
 		b.add("rerun: ", r.Rerun)
 	}
+	b.add("continue minimizing: ", r.Continue)
+	b.add("set aside: ", strings.Join(r.SetAside, " or "))
 	if r.Diagnosis != nil {
-		b.add("continue minimizing: ", r.Continue)
-		b.add("set aside: ", strings.Join(r.SetAside, " or "))
 		b.add("report: ", r.File)
 	}
 	return b.String()
@@ -76,14 +76,15 @@ func (r *Report) Block() string {
 	failures := r.Described()
 	b.add("", failures[0].Advice)
 	shown := []event.Failure{failures[0]}
-	var causes cause.Set
 	for _, f := range failures {
-		most := listedFailures
-		if causes.Add(f) {
-			most = listedCauses
+		symptom := cause.Of(&f)
+		isAlike := func(g event.Failure) bool { return cause.Of(&g).Same(symptom) }
+		most := listedCauses
+		if slices.ContainsFunc(shown, isAlike) {
+			most = listedFailures
 		}
 		differsOnlyInValues := func(g event.Failure) bool {
-			return g.Message == f.Message || g.Host == f.Host && cause.Of(&g) == cause.Of(&f)
+			return g.Message == f.Message || g.Host == f.Host && isAlike(g) && cause.Of(&g).PlainWords() == symptom.PlainWords()
 		}
 		if len(shown) >= most || slices.ContainsFunc(shown, differsOnlyInValues) {
 			continue

@@ -95,16 +95,16 @@ func (s *Sighting) Stack() []event.Frame {
 
 // symptom is equal for the sightings at one line.
 func (s *Sighting) symptom() cause.Symptom {
-	symptom := cause.Symptom{Key: event.Key{Name: fmt.Sprint(s.Kind)}}
+	symptom := cause.Symptom{Identity: event.Identity{Subject: fmt.Sprint(s.Kind)}}
 	switch {
 	case s.Kind == judge.LoserFails, s.Kind == judge.DoneTwice: // most handlers of a service have this flaw, or none
-		symptom.Wording = fmt.Sprint(s.Outcome.Deadlock)
+		symptom.Text = fmt.Sprint(s.Outcome.Deadlock)
 	case s.Kind == judge.RepeatedMessage: // each later statement can fail
-		symptom.Wording = fmt.Sprint(s.FirstMessage())
+		symptom.Text = fmt.Sprint(s.FirstMessage())
 	case s.Kind == judge.Incidental:
-		symptom.Wording = fmt.Sprint(s.Subjects())
+		symptom.Text = fmt.Sprint(s.Subjects())
 	case s.Stack() == nil:
-		symptom.Wording = fmt.Sprint(s.Culprit.Site)
+		symptom.Text = fmt.Sprint(s.Culprit.Site)
 	default:
 		place := event.Innermost(s.Stack())
 		symptom.Place = event.Frame{File: path.Base(place.File), Line: place.Line}

@@ -28,7 +28,7 @@ func (s *Search) lastActivity() time.Duration {
 func (s *Search) grace() time.Duration {
 	const margin = 2 * time.Second
 	due := s.failure().At
-	if s.opts.Target.Key.Kind == event.TimedOut { // a wait that has begun outlasts the horizon
+	if s.opts.Target.Kind == event.TimedOut { // a wait that has begun outlasts the horizon
 		due = s.failure().WaitBegan
 	}
 	if !s.opts.Slow || due == 0 {

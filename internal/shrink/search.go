@@ -64,6 +64,7 @@ type Search struct {
 	drawsKey   uint64      // of their run
 
 	hasFewestCalls bool
+	symptoms       []cause.Symptom
 
 	earlierRuns int // see AllRuns
 }
@@ -166,11 +167,19 @@ func (s *Search) HasTime() bool {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
-	got, want := r.Cause(), s.opts.Target.Cause()
-	if r.Expected != s.opts.Target.Expected || cause.Compare(got, want, cause.Rerun) != cause.Same {
-		return false
+	want := &s.opts.Target
+	return r.FailsLike(want) && (!s.exact || r.Message == want.Message || r.SharesLoop(want))
+}
+
+// Symptoms returns those of some reruns that have failed like the target, but with other values.
+func (s *Search) Symptoms() []cause.Symptom { return s.symptoms }
+
+func (s *Search) noteSymptom(r trial.Summary) {
+	target := s.opts.Target.Symptom
+	hasOtherValues := r.Symptom != target && r.Symptom.Check() == target.Check() && cause.Alike(r.Symptom.Text, target.Text)
+	if hasOtherValues && len(s.symptoms) < cause.ManyForms && !slices.Contains(s.symptoms, r.Symptom) {
+		s.symptoms = append(s.symptoms, r.Symptom)
 	}
-	return !s.exact || got.Message == want.Message || got.SharesLoop(want)
 }
 
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from
@@ -207,7 +216,7 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 			s.hurry(&batch[i])
 			batch[i].Timeout = s.nextTimeout()
 			batch[i].Extent = s.opts.Extent
-			batch[i].FinishWaits = s.opts.Target.Key.Kind == event.TimedOut
+			batch[i].FinishWaits = s.opts.Target.Kind == event.TimedOut
 		}
 		for i, r := range s.opts.Rerunner.RunAll(batch) {
 			s.results[keys[i]] = &result{Summary: r}
@@ -230,8 +239,8 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
 		r.Summary = trial.Summary{}
 	}
-	isUnrelated := r.Key != s.opts.Target.Key && !s.Fails(r.Summary)
-	if isUnrelated { // it is never adopted, and its decisions take megabytes
+	s.noteSymptom(r.Summary)
+	if !r.FailsLike(&s.opts.Target) { // it is never adopted, and its decisions take megabytes
 		r.Decisions = nil
 	}
 	return r.Summary

@@ -185,7 +185,7 @@ func (s *Sweep) apply(e entry) {
 			s.points.AddCode(e.Code)
 		}
 	case e.Failed != nil:
-		s.AddSample(*e.Failed)
+		s.AddSample(e.Failed)
 	case e.Finding != nil:
 		s.PutFinding(e.Finding)
 	case e.Index < len(s.Reports):

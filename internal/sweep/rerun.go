@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -62,7 +63,7 @@ func rerunJob(seed uint64, req trial.Input) Job {
 func (r *Rerunner) Width() int {
 	for len(r.responded) > 0 {
 		w := <-r.responded
-		if got := w.receive(); got != nil && got.Run.Fingerprint == r.failed.Fingerprint() && got.Summary.Key == r.failed.Failures[0].Key() {
+		if got := w.receive(); got != nil && got.Run.Fingerprint == r.failed.Fingerprint() && got.Summary.Symptom.Same(cause.Of(&r.failed.Failures[0])) {
 			r.trusted = append(r.trusted, w)
 		}
 	}

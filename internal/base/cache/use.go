@@ -70,6 +70,16 @@ func acquire(path string, flag int, mode lockMode) (*os.File, error) {
 	}
 }
 
+// Lock waits until no other process has locked a directory, which need not be in the cache.
+func Lock(dir string) (unlock func(), err error) {
+	f, err := os.Open(dir) //nolint:gosec // the caller's own
+	if err != nil {
+		return nil, err
+	}
+	_ = lock(f, exclusive) // some file systems have no locks
+	return func() { _ = f.Close() }, nil
+}
+
 // stillAt describes the file at path, if there is one, and reports whether it is the open file f.
 func stillAt(f *os.File, path string) (fs.FileInfo, bool) {
 	opened, openedErr := f.Stat()

@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
@@ -44,7 +45,7 @@ func usualTraffic(h *hearing) *trial.Input {
 func stopOrder(h *hearing) *trial.Input {
 	f, terms := h.artifact()
 	stop, earlier := h.run.Checks.FailedStop, h.run.Checks.Stopped
-	failsByStop := f != nil && stop != nil && f.Key() == stop.Key()
+	failsByStop := f != nil && stop != nil && f.Host == stop.Host && f.Kind == stop.Kind && f.Place == stop.Place
 	if !failsByStop || len(earlier) == 0 {
 		return nil
 	}
@@ -98,7 +99,7 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 
 // ranOut reports whether a failure says only that the run has used up its resources.
 func (h *hearing) ranOut(f *event.Failure) bool {
-	return f.Kind == event.Runaway && !h.run.Busy && !f.Key().IsSpin()
+	return f.Kind == event.Runaway && !h.run.Busy && !f.IsSpin()
 }
 
 // narrowedMix restores all operations if the failure is due to the lack of some.
@@ -158,9 +159,10 @@ func usualError(h *hearing) *trial.Input {
 	if f == nil || !h.isRepeatable() || h.lasting() == nil {
 		return nil
 	}
-	symptom := h.lasting().Symptom
 	control := h.withoutFaults().Checks
-	switch isUsual := control.Errors.Has(symptom.Error); {
+	classes := recovery.ClassesOf(h.run.Checks.Errors, control.Errors)
+	symptom := h.lasting().Symptom.Among(classes)
+	switch isUsual := classes.Has(control.Errors, symptom.Error); {
 	case !isUsual && !control.Complete:
 		h.out.Note("Recovers compares errors with a run without faults, so the test must reach Clients.Wait in such a run; this one does not")
 		return nil
@@ -174,7 +176,7 @@ func usualError(h *hearing) *trial.Input {
 		h.out.Note("that error also occurs without faults, but less than half as often")
 		return nil
 	}
-	terms.Usual = recovery.Errors{symptom.Error: true}
+	terms.Usual = recovery.Errors{symptom.Error: 1}
 	maps.Copy(terms.Usual, h.in.Terms.Usual)
 	maps.Copy(terms.Usual, control.Errors)
 	return h.under(terms)
@@ -197,7 +199,7 @@ func (h *hearing) isRepeatable() bool {
 // lasting returns the lasting error that is the first failure of the failed run, or nil.
 func (h *hearing) lasting() *trial.LastingError {
 	e := h.run.Checks.Lasting
-	if e == nil || e.Failure.Key() != h.run.failures[0].Key() {
+	if e == nil || !h.run.failures[0].Matches(func(message string) bool { return message == e.Failure.Message }) {
 		return nil
 	}
 	return e
@@ -225,7 +227,7 @@ func (h *hearing) consultOperations(terms trial.Terms) evidence {
 
 // has reports whether the run has a failure of the same check as f.
 func (e evidence) has(f event.Failure) bool {
-	return slices.ContainsFunc(e.failures, func(g event.Failure) bool { return g.Key() == f.Key() })
+	return slices.ContainsFunc(e.failures, func(g event.Failure) bool { return cause.Of(&g).Check() == cause.Of(&f).Check() })
 }
 
 // stalled reports whether the first failure is a lack of progress.

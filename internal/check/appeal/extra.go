@@ -85,7 +85,7 @@ func (x *extra) adopt(r trial.Request, run Runner) *trial.Outcome {
 	if len(failures) == 0 { // it was abandoned
 		return out
 	}
-	out.Expected = out.Expected && failures[0].Key() == out.Failures[0].Key()
+	out.Expected = out.Expected && failures[0].Message == out.Failures[0].Message
 	out.Failures = failures
 	out.Note("this is a run of the seed " + x.about + ", which dst made to judge the seed's own run")
 	return out

@@ -57,7 +57,7 @@ func livelock(h *hearing) *trial.Input {
 	return h.watching(trial.Watch{Rush: growthFactor * allowed})
 }
 
-func isSpin(f event.Failure) bool { return f.Key().IsSpin() }
+func isSpin(f event.Failure) bool { return f.IsSpin() }
 
 // usualFacts returns the facts of the first seed without faults, which show what the test does by design.
 func (h *hearing) usualFacts() trial.Facts {

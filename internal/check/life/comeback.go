@@ -121,7 +121,7 @@ func (v *Service) absence() event.Failure {
 	isStuck := p.End == nil && p.age() >= Patience/2
 	if v.excused == nil || isStuck {
 		return event.Failure{
-			Kind: event.TimedOut, Host: v.host, Name: "not back",
+			Kind: event.TimedOut, Host: v.host, Name: "never listens again",
 			Message: fmt.Sprintf("host %s has restarted, and never listens again", v.host),
 		}
 	}

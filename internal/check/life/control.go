@@ -8,23 +8,21 @@ import "github.com/dstkit/dst/internal/event/cause"
 // An Exit is a way in which a program fails.
 type Exit struct {
 	replica string
-	words   cause.Symptom // of its last output
-
-	Status    int
-	LastWords string // see [cause.LastWords]
+	status  int
+	reason  string
 }
 
 func (p *Process) exit() Exit {
-	line := p.output.Line
+	reason := p.output.Line
 	if p.End.Cause != Exited {
-		line = p.End.Text
+		reason = p.End.Text
 	}
-	return Exit{p.replica, cause.Symptom{Wording: cause.Gist(line)}, p.End.Code, p.output.Words}
+	return Exit{p.replica, p.End.Code, reason}
 }
 
-// Like reports whether two exits differ at most in names and numbers.
+// Like reports whether two exits differ at most in names and values.
 func (e Exit) Like(other Exit) bool {
-	return e.replica == other.replica && e.Status == other.Status && e.words.Like(other.words)
+	return e.replica == other.replica && e.status == other.status && cause.Alike(e.reason, other.reason)
 }
 
 // Exits are the exits of a run that a control is compared with, or those of the control.

@@ -33,7 +33,7 @@ type Subject struct {
 }
 
 // Report records the failure that the verdict of a finished process calls for, if any. That of the
-// outcome Fails is the caller's. Saved failures are recognized by the wording of their messages.
+// outcome Fails is the caller's.
 func (p *Process) Report(who Subject, c Circumstances) {
 	s, host := p.service.sup, p.service.host
 	p.replica = cmp.Or(who.ReplicaOf, host)
@@ -71,6 +71,7 @@ func (r *report) describe(who Subject, c Circumstances) {
 	if end.Cause != Returned {
 		reason = Status(end.Code, end.Signal)
 	}
+	r.Text = reason
 	switch {
 	case c.Initializing && r.process.Verdict.Seed == Unexpected:
 		r.Message = fmt.Sprintf("%s never ran: host %s ended during package initialization (%s)", cmp.Or(who.Task, "main"), r.Host, reason)
@@ -105,9 +106,9 @@ func (r *report) history() string {
 
 // An Output is the end of what a host has written.
 type Output struct {
-	Line  string // that identifies an exit, usually the last
-	Words string // see [cause.LastWords]
-	Tail  string // the last few lines, if there are several
+	Line   string // usually the last
+	Reason string // the message that explains an exit
+	Tail   string // the last few lines, if there are several
 
 	Clause       string // quotes the message that explains an exit, for a failure's message
 	FormerClause string // as earlier releases worded it, or "" if they did not differ
@@ -119,6 +120,9 @@ func (out Output) AddTo(f *event.Failure) {
 		f.Former = cmp.Or(f.Former, f.Message) + out.FormerClause
 	}
 	f.Message += out.Clause
+	if out.Reason != "" && f.Kind == event.EarlyExit {
+		f.Text += ": " + out.Reason
+	}
 	f.Detail += out.Tail
 }
 
@@ -127,8 +131,12 @@ func (p *Process) Quote(out Output) { p.output = out }
 
 func (r *report) failure() event.Failure {
 	f := r.Failure
+	out := r.process.output
+	if end := r.process.End; end.Cause != Exited || end.Code == 0 { // it had no error to report, so its last line is chance
+		out.Reason = ""
+	}
 	if r.quotes {
-		r.process.output.AddTo(&f)
+		out.AddTo(&f)
 	}
 	return f
 }

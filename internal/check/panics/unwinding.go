@@ -103,13 +103,16 @@ func (t *Tracker) Begin(subject string, value any, text string) {
 		u.nested = true
 		return
 	}
+	// A panic that is raised again has begun where it first did, unless the deferred call has a bug of its own.
+	if _, isRuntimes := value.(runtime.Error); u.stack == nil || isRuntimes && text != u.text {
+		u.stack = t.stackOf(value)
+	}
 	u.at = t.sw.Elapsed()
 	u.value = value
 	u.text = text
 	u.nested = false
 	u.recovered = false
 	u.logged = false
-	u.stack = t.stackOf(value)
 	_, isMessage := value.(string)
 	u.evidence = (isMessage || u.isRuntimeError()) && t.counts(u)
 }
@@ -177,14 +180,14 @@ func (t *Tracker) Caught(v Value, entry uintptr, skip int) (s Stack, caught bool
 	return s, caught
 }
 
-// First returns the value and the stack of the calling goroutine's panic, if one of its deferred calls
-// has panicked too.
+// First returns the value of the calling goroutine's panic and the stack at which it began, if it has one.
+// Nested reports that one of its deferred calls has panicked too.
 func (t *Tracker) First() (value any, stack []uintptr, nested bool) {
 	u := t.own()
-	if u == nil || !u.nested {
+	if u == nil {
 		return nil, nil, false
 	}
-	return u.value, u.stack, true
+	return u.value, u.stack, u.nested
 }
 
 // Judge records that nothing has recovered the panic of the calling goroutine.
@@ -257,7 +260,7 @@ func (t *Tracker) failUnfinished(u *unwinding, reason string) {
 		stack = belowLogger(stack)
 	}
 	t.fail(u, event.Failure{
-		Kind: event.Panic, Host: t.world.HostName(u.process), Name: event.Shape(u.text),
+		Kind: event.Panic, Host: t.world.HostName(u.process), Text: u.text,
 		Message: fmt.Sprintf("%s panicked: %s (%s)", u.subject, u.text, reason),
 		Stack:   stack, Place: event.Innermost(stack),
 	})

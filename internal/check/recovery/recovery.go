@@ -5,51 +5,72 @@
 package recovery
 
 import (
+	"cmp"
+	"maps"
 	"math"
 	"slices"
-	"strings"
 
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 )
 
 // An Error is one way in which an operation fails.
 type Error struct {
 	Op    string
-	shape string
-	often bool // in place of a shape: it fails often, with whatever errors
+	text  string
+	often bool // in place of a text: it fails often, with whatever errors
 }
 
-// ErrorOf returns the Error for a message. Words with digits, such as ports and IDs, do not count.
-func ErrorOf(op, message string) Error { return Error{Op: op, shape: event.Shape(message)} }
+const longestError = 1000 // bytes that count
 
-// Errors is a set of errors.
-type Errors map[Error]bool
-
-// Has reports whether the set has e, or the same error about another name.
-func (set Errors) Has(e Error) bool {
-	if set[e] {
-		return true
-	}
-	for other := range set {
-		if other.Op == e.Op && differByName(strings.Fields(e.shape), strings.Fields(other.shape)) {
-			return true
-		}
-	}
-	return false
+// ErrorOf returns the Error for a message.
+func ErrorOf(op, message string) Error {
+	return Error{Op: op, text: text.Shorten(text.FirstLine(message), longestError)}
 }
 
-// differByName reports whether two messages differ in one word and share at least two, as in "alice
-// has no funds" and "bob has no funds".
-func differByName(a, b []string) bool {
-	if len(a) != len(b) || len(a) < 3 {
-		return false
-	}
-	for i := range a {
-		if a[i] != b[i] {
-			return slices.Equal(a[i+1:], b[i+1:])
+// Errors counts how often some errors have occurred.
+type Errors map[Error]int
+
+// Classes tells which errors are the same, apart from the words that vary among those of their operation.
+type Classes struct {
+	templates map[string]*cause.Template // by operation
+	known     map[Error]Error
+}
+
+// ClassesOf learns from some errors which words vary.
+func ClassesOf(sets ...Errors) *Classes {
+	c := &Classes{templates: map[string]*cause.Template{}, known: map[Error]Error{}}
+	for _, set := range sets {
+		for _, e := range slices.SortedFunc(maps.Keys(set), func(a, b Error) int { return cmp.Compare(a.text, b.text) }) {
+			if c.templates[e.Op] == nil {
+				c.templates[e.Op] = new(cause.Template)
+			}
+			if !e.often {
+				c.templates[e.Op].Add(e.text, set[e])
+			}
 		}
 	}
-	return false
+	return c
+}
+
+// of returns a value that is equal for the errors of one class.
+func (c *Classes) of(e Error) Error {
+	class, ok := c.known[e]
+	if !ok {
+		class = e
+		if t := c.templates[e.Op]; t != nil {
+			class.text = t.Class(e.text)
+		}
+		c.known[e] = class
+	}
+	return class
+}
+
+// Has reports whether a set has an error of the class of e.
+func (c *Classes) Has(set Errors, e Error) bool {
+	return set[e] > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(set)), func(other Error) bool {
+		return other.Op == e.Op && c.of(other) == c.of(e)
+	})
 }
 
 // A Call is the result of one call of an operation.
@@ -66,10 +87,12 @@ type Symptom struct {
 	Error
 	First           int // the position of its first call
 	Failures, Calls int // of the operation: those with the error, and all
+
+	classes *Classes
 }
 
 // tally returns each error of the batch, followed by the sum of each operation's errors.
-func (b Batch) tally() (list []Symptom) {
+func (b Batch) tally(classes *Classes) (list []Symptom) {
 	calls := map[string]int{}
 	for _, c := range b {
 		calls[c.Op]++
@@ -81,9 +104,9 @@ func (b Batch) tally() (list []Symptom) {
 			} else if sum {
 				c.Error = Error{Op: c.Op, often: true}
 			}
-			i := slices.IndexFunc(list, func(s Symptom) bool { return s.Error == c.Error })
+			i := slices.IndexFunc(list, func(s Symptom) bool { return classes.of(s.Error) == classes.of(c.Error) })
 			if i < 0 {
-				i, list = len(list), append(list, Symptom{Error: c.Error, First: first, Calls: calls[c.Op]})
+				i, list = len(list), append(list, Symptom{Error: c.Error, First: first, Calls: calls[c.Op], classes: classes})
 			}
 			list[i].Failures++
 		}
@@ -93,34 +116,39 @@ func (b Batch) tally() (list []Symptom) {
 
 // Symptoms returns the errors of the batch. If most calls of an operation fail, that is a symptom of
 // its own, since damage can also make a usual error more frequent.
-func (b Batch) Symptoms() []Symptom {
-	return slices.DeleteFunc(b.tally(), func(s Symptom) bool { return s.often && 2*s.Failures <= s.Calls })
+func (b Batch) Symptoms(classes *Classes) []Symptom {
+	return slices.DeleteFunc(b.tally(classes), func(s Symptom) bool { return s.often && 2*s.Failures <= s.Calls })
 }
 
 // AddFrequent makes that symptom usual for the operations of which over a quarter of the calls fail.
 // The gap to a half leaves room for chance.
 func (b Batch) AddFrequent(usual Errors) {
-	for _, s := range b.tally() {
+	for _, s := range b.tally(ClassesOf(usual)) {
 		if s.often && 4*s.Failures > s.Calls {
-			usual[s.Error] = true
+			usual[s.Error] = 1
 		}
 	}
 }
 
-// share returns the part of its operation's calls that have an error.
-func (b Batch) share(e Error) float64 {
-	sum := 0.0
-	for _, s := range b.tally() {
-		if (Errors{e: true}).Has(s.Error) {
-			sum += float64(s.Failures) / float64(s.Calls)
+// shareIn returns the part of its operation's calls in a batch that have the symptom's error.
+func (s Symptom) shareIn(b Batch) float64 {
+	for _, other := range b.tally(s.classes) {
+		if s.classes.of(other.Error) == s.classes.of(s.Error) {
+			return float64(other.Failures) / float64(other.Calls)
 		}
 	}
-	return sum
+	return 0
+}
+
+// Among returns the symptom with other knowledge of which errors are the same.
+func (s Symptom) Among(classes *Classes) Symptom {
+	s.classes = classes
+	return s
 }
 
 // Repaired reports whether a later batch is free of the symptom, which was too frequent for that to be chance.
 func (s Symptom) Repaired(after Batch) bool {
-	return 5*s.Failures >= s.Calls && after.share(s.Error) == 0
+	return 5*s.Failures >= s.Calls && s.shareIn(after) == 0
 }
 
 // Rare reports whether a batch of the usual length could well miss the symptom by chance.
@@ -133,7 +161,7 @@ func (s Symptom) Rare() bool {
 // Only the latest batch counts, since the share of an error that failed writes have caused falls with time.
 func (s Symptom) Surges(usual Batch) bool {
 	const deviations = 4
-	before, after := usual.share(s.Error), float64(s.Failures)/float64(s.Calls)
+	before, after := s.shareIn(usual), float64(s.Failures)/float64(s.Calls)
 	mean := min((before+after)/2, 1)
 	variance := mean * (1 - mean) * (1/usual.calls(s.Op) + 1/float64(s.Calls))
 	return !s.Rare() && after > 2*before && after-before > deviations*math.Sqrt(variance)
@@ -150,15 +178,15 @@ func (b Batch) calls(op string) (n float64) {
 
 // Fades reports whether the share of the symptom's error has fallen below a half of what it was.
 func (s Symptom) Fades(before, after Batch) bool {
-	return 2*after.share(s.Error) < before.share(s.Error)
+	return 2*s.shareIn(after) < s.shareIn(before)
 }
 
 // MinBatches is how many batches in a row must have an error before it counts as lasting.
 const MinBatches = 4
 
-// Lasting reports whether an error of the latest batch may be one that recurs for good, given the
+// Lasting reports whether a symptom of the latest batch may be one that recurs for good, given the
 // batches before it. The first batch does not decide, since a broken connection reports its cause
 // once, and another error from then on.
-func Lasting(e Error, usual Errors, earlier []Errors) bool {
-	return !usual.Has(e) && (len(earlier) < 2 || earlier[len(earlier)-1].Has(e))
+func (s Symptom) Lasting(usual Errors, earlier []Errors) bool {
+	return !s.classes.Has(usual, s.Error) && (len(earlier) < 2 || s.classes.Has(earlier[len(earlier)-1], s.Error))
 }

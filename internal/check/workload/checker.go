@@ -299,7 +299,6 @@ func (c *Clients) watchDeadline(a *attempt) {
 			return
 		}
 		late := c.failure("late "+a.op.Name, "operation %q has not returned %v after its deadline", a.op.Name, deadlineGrace)
-		late.Check = "late"
 		w.stopUnlessKnown(w.Blame(late, a.task.Goroutine()))
 		a.op.late = true
 	}
@@ -323,6 +322,26 @@ func (c *Clients) outlastOpen() {
 func (w *Checker) Finish() {
 	w.checkHosts()
 	w.checkWorkloads()
+}
+
+// FinishEarly is Finish for a body that has ended halfway. What it has broken on purpose, it has had no chance to
+// repair, and the checks would blame the hosts for that.
+func (w *Checker) FinishEarly() {
+	sched.Enter()
+	engine, hasChecks := w.Chaos(), w.HasChecks()
+	sched.Leave()
+	if !hasChecks {
+		return
+	}
+	if engine != nil {
+		engine.Wait()
+	}
+	sched.Enter()
+	isHealed := w.healed()
+	sched.Leave()
+	if isHealed {
+		w.checkHosts()
+	}
 }
 
 func (w *Checker) checkHosts() {

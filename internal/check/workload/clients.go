@@ -66,7 +66,8 @@ type Clients struct {
 	minimized bool            // a turn was dropped
 	noted     int             // the last round of notePools
 	inFlight  int             // operations that a client waits for
-	usual     recovery.Errors // that have preceded the first fault
+	errors    recovery.Errors // of all attempts, if the workload has the check Recovers
+	usual     recovery.Errors // those that have preceded the first fault
 
 	lastID    int        // the highest so far
 	abandoned []*attempt // that a client has given up on
@@ -91,7 +92,7 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 		w.Probe(trial.Site{Kind: probing.Turn, Name: op.Name}, false)
 	}
 	w.workloads = append(w.workloads, c)
-	c.number, c.usual = uint64(len(w.workloads)), recovery.Errors{}
+	c.number, c.errors, c.usual = uint64(len(w.workloads)), recovery.Errors{}, recovery.Errors{}
 	maps.Copy(c.usual, w.terms.Usual)
 	if c.subset = c.drawSubset(); c.number == 1 {
 		w.facts.Errors = recovery.Errors{}

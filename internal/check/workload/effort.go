@@ -98,6 +98,6 @@ func (w *Checker) awaitKnown() (forgo func(failure func() event.Failure) bool) {
 		f := failure()
 		sched.Enter()
 		defer sched.Leave()
-		return w.out.IsKnown(f) && !w.isForced()
+		return w.out.IsAccepted(f) && !w.isForced()
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -89,28 +88,33 @@ func (w *Checker) checkOracleHosts(place event.Frame, names []string, violated b
 // revealViolations reports the hidden violations of a check if the returned one is a known failure.
 // They get the prefix that the test gave to that one, since a pattern may rely on it.
 func (w *Checker) revealViolations(place event.Frame, returned error, hidden []error) {
-	prefix := place.String() + ": "
-	known := w.out.IsKnown(event.Failure{Message: prefix + returned.Error()}) // SetAside lacks those of testing.T
-	for _, f := range w.out.SetAside {
-		if before, _, ok := strings.Cut(f.Message, text.FirstLine(returned.Error())); ok {
-			place, prefix, known = f.Place, before, true
+	f := violation(place, "", returned)
+	known := w.out.IsKnown(f) // SetAside lacks those of testing.T
+	prefix := ""
+	for _, aside := range w.out.SetAside {
+		if before, _, ok := strings.Cut(aside.Text, f.Text); ok {
+			place, prefix, known = aside.Place, before, true
 		}
 	}
 	if !known {
 		return
 	}
 	for _, err := range hidden {
-		w.out.Fail(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(err.Error()), Message: prefix + err.Error()})
+		w.out.Fail(violation(place, prefix, err))
 	}
+}
+
+// violation returns the failure for an error of an oracle that the test has not reported.
+func violation(place event.Frame, prefix string, err error) event.Failure {
+	f := event.Failure{Kind: event.FailedCheck, Place: place, Text: prefix + err.Error()}
+	f.Message = place.String() + ": " + f.Text
+	return f.Reporting("", err)
 }
 
 func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
 	violated := func(when string, err error) event.Failure {
 		w.facts.Violated = true
-		return event.Failure{
-			Kind: event.FailedCheck, Place: place, Name: event.Topic(err.Error()),
-			Message: fmt.Sprintf("%v: %s: %v", place, when, err),
-		}
+		return violation(place, when+": ", err)
 	}
 	switch {
 	case c.Violation != nil:

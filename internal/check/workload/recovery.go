@@ -86,19 +86,20 @@ func (c *Clients) after() string {
 // afterPatience says when a check has given up.
 func (c *Clients) afterPatience() string { return fmt.Sprint(c.load.Patience, " ", c.after()) }
 
-// failureOf returns a failure about an attempt, with its stack if it is still running.
-func (c *Clients) failureOf(a *attempt, name, predicate string) event.Failure {
+// failureOf returns a failure about an attempt, with its stack if it is still running. It has the identity
+// of the attempt's error, since it is chance which operation meets that first.
+func (c *Clients) failureOf(a *attempt, predicate string) event.Failure {
 	sched.Enter()
 	defer sched.Leave()
-	f := c.failure(name+" "+a.op.Name, "operation %q %s", a.op.Name, predicate)
-	if f.Check = name; a.running() {
+	f := c.failure("", "operation %q %s", a.op.Name, predicate)
+	if f.Text = a.failure; a.running() {
 		f = c.w.Blame(f, a.task.Goroutine())
 	}
 	return f
 }
 
 func (c *Clients) checkReturns() {
-	hung := func(a *attempt) event.Failure { return c.failureOf(a, "hung", "has not returned "+c.afterPatience()) }
+	hung := func(a *attempt) event.Failure { return c.failureOf(a, "has not returned "+c.afterPatience()) }
 	forgo := c.w.awaitKnown()
 	known := func(a *attempt) bool {
 		return forgo(func() event.Failure { return hung(a) })
@@ -135,7 +136,7 @@ func (c *Clients) stuck() (list []*attempt) {
 // session of its own. The clients take turns: minimization cannot remove these operations, so they must
 // not race. The result is false after a known failure.
 func (c *Clients) succeedAll(m mix, predicate string, t tour) bool {
-	failing := func(a *attempt) event.Failure { return c.failureOf(a, "failing", predicate+": "+a.failure) }
+	failing := func(a *attempt) event.Failure { return c.failureOf(a, predicate+": "+a.failure) }
 	for client := range c.load.Clients {
 		failed := c.succeedAs(client, m, t, failing)
 		for _, op := range m {

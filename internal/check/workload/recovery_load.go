@@ -15,10 +15,17 @@ import (
 // success may come from a server that is still starting. It is called in kernel context.
 func (c *Clients) noteError(a *attempt) {
 	a.failed, a.failure = true, a.problem
-	if w := c.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
-		if w.facts.Errors[a.error()] = true; !w.faulted() {
-			c.usual[a.error()] = true
-		}
+	w := c.w
+	if c.load.Checks&Recovers == 0 {
+		return
+	}
+	e := a.error()
+	c.errors[e]++
+	if a.op.succeeded > 0 {
+		w.facts.Errors[e]++
+	}
+	if a.op.succeeded > 0 && !w.faulted() {
+		c.usual[e]++
 	}
 }
 
@@ -111,14 +118,15 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		if !first {
 			batch.AddFrequent(w.facts.Errors)
 		}
-		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
+		lasting = batch.Symptoms(recovery.ClassesOf(c.errors, w.terms.Usual))
+		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Lasting(c.usual, earlier) })
 		lasting = slices.DeleteFunc(lasting, known)
 		recursRarely := !first && slices.ContainsFunc(lasting, isInfrequent)
 		if recursRarely && !w.isControlLoad() && !w.affords(rareErrors) {
 			lasting = slices.DeleteFunc(lasting, isInfrequent)
 		}
 		for _, s := range lasting {
-			errs[s.Error] = true
+			errs[s.Error]++
 		}
 		earlier = append(earlier, errs)
 		return len(lasting) == 0 && !w.isControlLoad()
@@ -148,7 +156,7 @@ func (c *Clients) lastingFailure(m mix, s recovery.Symptom, a *attempt) event.Fa
 	if len(m) < len(c.ops) {
 		extent += fmt.Sprint(" of only ", m)
 	}
-	return c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
+	return c.failureOf(a, fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
 }
 
 func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {

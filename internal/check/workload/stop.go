@@ -88,7 +88,7 @@ func (w *Checker) FailedStop(h Host, e life.Ending) *event.Failure {
 func (c *Clients) judgeStop(h Host, e life.Ending) *event.Failure {
 	p := h.Life()
 	if e.Cause == life.Overdue {
-		f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), h.StopTimeout(), life.SignalName(p.StopSignal))
+		f := c.failure("is still running", "host %s is still running %v after %s", h.String(), h.StopTimeout(), life.SignalName(p.StopSignal))
 		f.Host = h.String()
 		return new(c.w.Blame(f, h.MainGoroutine()))
 	}
@@ -111,8 +111,8 @@ func (c *Clients) judgeStop(h Host, e life.Ending) *event.Failure {
 		}
 		how = fmt.Sprintf("it gave up on the goroutines that a WaitGroup (%v) waited for, and %s", wait, how)
 	}
-	f := c.failure("failed stop of "+h.String(), "host %s did not stop cleanly after %s: %s", h.String(), life.SignalName(p.StopSignal), how)
-	f.Kind, f.Host = event.EarlyExit, h.String()
+	f := c.failure("", "host %s did not stop cleanly after %s: %s", h.String(), life.SignalName(p.StopSignal), how)
+	f.Kind, f.Host, f.Text = event.EarlyExit, h.String(), how
 	return &f
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 )
 
@@ -74,7 +73,7 @@ func (r *Requirements) endsLike(s *Requirements) bool {
 
 // HasError reports whether the failure ends in an error, apart from its values. See [LastError].
 func (r *Requirements) HasError(lastError string) bool {
-	return r.Error != "" && withoutPlaceholders(r.Error) == withoutPlaceholders(lastError)
+	return r.Error != "" && Alike(r.Error, lastError)
 }
 
 // IsSpecific reports whether other failures with the same error probably have this cause too.
@@ -91,39 +90,26 @@ func (r *Requirements) SharesTrigger(s *Requirements) bool {
 // SharesLock reports whether two causes are the same deadlock.
 func (r *Requirements) SharesLock(s *Requirements) bool { return r.Lock != "" && r.Lock == s.Lock }
 
-// FitsFaults reports whether a run with some faults can have the cause of a failure of a kind.
-func (r *Requirements) FitsFaults(faults point.Family, kind event.FailureKind) bool {
-	// A leak is in a process that has survived. To that one, the end of a peer is a broken connection.
-	const outages = point.Connections | point.Restarts | point.Crashes
-	if kind == event.Leak && faults.Broad()&outages != 0 {
-		faults |= outages
-	}
+// FitsFaults reports whether a run with some faults can have the cause.
+func (r *Requirements) FitsFaults(faults point.Family) bool {
 	return faults.Covers(r.Faults.Families())
 }
 
-// compare compares the requirements of two failures with about the same message. One of them may need
+// Excludes reports whether two failures with one symptom need unrelated faults. One of them may need
 // further faults, which only prepare the others.
-func (r *Requirements) compare(s *Requirements, kind event.FailureKind) Match {
+func (r *Requirements) Excludes(s *Requirements) bool {
 	own := r.Faults.Families()
 	other := s.Faults.Families()
-	nested := (s.FitsFaults(own, kind) || r.FitsFaults(other, kind)) && (own == 0) == (other == 0)
-	otherError := r.Error != "" && s.Error != "" && !Alike(r.Error, s.Error)
-	switch {
-	case otherError || r.differsAt(s, point.CustomFaults):
-		return Different
-	case nested || r.SharesTrigger(s) && r.Error == s.Error:
-		return Same
-	case r.Unproven || s.Unproven:
-		return Unknown
-	}
-	return Different
+	nested := (s.FitsFaults(own) || r.FitsFaults(other)) && (own == 0) == (other == 0)
+	isRelated := nested || r.SharesTrigger(s) || r.Unproven || s.Unproven
+	return !isRelated || r.differsAt(s, point.CustomFaults)
 }
 
 // fileFaults have a file as their point.
 const fileFaults = point.DiskErrors | point.LostData
 
-// damagesOtherFile reports whether two causes need faults of different files. One line may write many.
-func (r *Requirements) damagesOtherFile(s *Requirements) bool {
+// DamagesOtherFile reports whether two causes need faults of different files. One line may write many.
+func (r *Requirements) DamagesOtherFile(s *Requirements) bool {
 	return !r.SharesLine(s) && r.differsAt(s, fileFaults)
 }
 

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,52 +10,50 @@ import (
 )
 
 var (
-	// A sentence starts at the margin, or is an item of a list of errors.
-	sentence = regexp.MustCompile(`^(\pL|\s*[*-] \pL)`)
+	// prose matches a line that starts with a word, an item of a list of errors, and an error in a log. An
+	// indented line must not end as one of code does, and the context in a diff has both spaces and a tab.
+	prose = regexp.MustCompile(`^\pL|^\s*[*-] \pL|^\s*\d[\d/:.+TZ -]+\s\[?(ERROR|FATAL|PANIC)\b|^( +|\t+)\pL+([:\s].*[^,{(\[])?$`)
 
 	// A line that starts with a count or a quotation is a sentence too, unless it sums up a listing above it.
 	counted = regexp.MustCompile(`^("|\d+:? \pL)`)
 
 	// stack matches the heading of a stack, and each of its frames.
 	stack = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$|^.*\n\s+\S+\.(go|s):\d+( \+0x\w+)?$`)
-
-	// loggedError matches the only lines of a log that count.
-	loggedError = regexp.MustCompile(`^\s*\d[\d/:.+TZ -]+\s\[?(ERROR|FATAL|PANIC)\b`)
-
-	// An indented line may be prose if it starts with a word, and does not end as a line of code does.
-	// The context in a diff has both spaces and a tab.
-	indented = regexp.MustCompile(`^( +|\t+)\pL+([:\s].*[^,{(\[])?$`)
 )
 
-// statement returns the distinct lines of a message that say what went wrong. It leaves out the listings
+// statement returns the distinct lines of a text that say what went wrong. It leaves out the listings
 // that differ in every run: stacks, diffs, dumps, logs and histories. The result has at least one line.
 func statement(message string) []string {
-	const mostLines, mostBytes = 32, 32 << 10
+	const mostLines, mostBytes, longestLine = 32, 32 << 10, 1000
 	if !strings.Contains(message, "\n") {
-		return []string{message}
+		return []string{oneLine(message, longestLine)}
 	}
 	if a, ok := event.ParseAssertion(message); ok {
 		message = withoutLayout(a)
 	}
-	first, rest, _ := strings.Cut(message[:min(len(message), mostBytes)], "\n")
-	lines := []string{first}
-	seen := []string{withoutPlaceholders(wording(first))}
+	first, rest, _ := strings.Cut(text.Shorten(message, mostBytes), "\n")
+	lines := []string{oneLine(first, longestLine)}
 	afterListing := false
-	for line := range strings.Lines(withoutStacks(rest)) {
+	for line := range strings.Lines(stack.ReplaceAllString(rest, "")) {
 		line = strings.TrimRight(line, " \t\r\n")
-		counts := isProse(line) || counted.MatchString(line) && !afterListing
+		counts := prose.MatchString(line) || counted.MatchString(line) && !afterListing
 		afterListing = !counts && line != ""
-		isEvidence := isViolation(lines[len(lines)-1]) && !isViolation(line)
-		if !counts || isEvidence {
-			continue
-		}
-		words := withoutPlaceholders(wording(line))
-		if !slices.Contains(seen, words) && len(lines) < mostLines {
-			lines = append(lines, strings.TrimLeft(line, " \t*-"))
-			seen = append(seen, words)
+		line = oneLine(strings.TrimLeft(line, " \t*-"), longestLine)
+		isRepeated := slices.ContainsFunc(lines, func(old string) bool { return Alike(old, line) })
+		switch {
+		case !counts || isRepeated || len(lines) == mostLines:
+		case len(lines) == 1 && (lines[0] == "" || strings.HasSuffix(lines[0], ":")): // it only introduces this line
+			lines[0] = strings.TrimSpace(lines[0] + " " + line)
+		default:
+			lines = append(lines, line)
 		}
 	}
 	return lines
+}
+
+// oneLine returns the start of a line with single spaces, and as valid UTF-8, which JSON does not change.
+func oneLine(line string, bytes int) string {
+	return strings.Join(strings.Fields(strings.ToValidUTF8(text.Shorten(line, bytes), "?")), " ")
 }
 
 // withoutLayout returns the text of an assertion without its trace and its diff.
@@ -70,33 +67,6 @@ func withoutLayout(a event.Assertion) string {
 		message += "\nMessages: " + a.Remark
 	}
 	return message
-}
-
-// isViolation reports whether a line names a guarantee, as those of oracles do.
-func isViolation(line string) bool { return strings.Contains(line, " violated: ") }
-
-func isProse(line string) bool {
-	if sentence.MatchString(line) || loggedError.MatchString(line) {
-		return true
-	}
-	if !indented.MatchString(line) {
-		return false
-	}
-	words := wording(line)
-	values := strings.Count(words, value)
-	return len(strings.Fields(words))-values > values
-}
-
-// statementOf returns the statement of a failure without its source line.
-func statementOf(f *event.Failure) []string {
-	lines := statement(tally.ReplaceAllString(cmp.Or(f.Brief, f.Message), ""))
-	lines[0] = strings.TrimPrefix(lines[0], f.Place.String()+": ")
-	return lines
-}
-
-// Statement returns the lines of a failure's message that count in comparisons.
-func Statement(f *event.Failure) string {
-	return strings.Join(statement(cmp.Or(f.Brief, f.Message)), "\n")
 }
 
 // Summary returns what a message says in one line, as for a table.
@@ -114,37 +84,16 @@ func Summary(message string) string {
 	return summary
 }
 
-// tally matches a remark such as "(6 are missing in all)", which a smaller run may lack.
-var tally = regexp.MustCompile(`(?m) \(\d+ [a-z ]+\)$`)
-
-// Gist returns the leading words of a message's [event.Shape], without short ones, which tend to be names.
-// One check may report several errors, and minimization must not turn one of them into another.
-func Gist(message string) string {
-	const most = 16 // from each line
-	var gist []string
-	for i, line := range statement(tally.ReplaceAllString(message, "")) {
-		if i > 0 {
-			line = wording(line)
-		}
-		limit := len(gist) + most
-		for word := range strings.FieldsSeq(event.Shape(line)) {
-			if len(word) > 2 && len(gist) < limit && !slices.Contains(gist, word) {
-				gist = append(gist, word)
-			}
-		}
-	}
-	return strings.Join(gist, " ")
-}
-
-// LastError returns the wording of the innermost error in the first line of a failure's statement. A short
-// one, such as "EOF", comes with the clauses that wrap it. It returns "" if there is none.
+// LastError returns the innermost error in the first line of a failure's text. A short one, such as "EOF",
+// comes with the clauses that wrap it. It returns "" if there is none.
 func LastError(f *event.Failure) string {
 	const fewestWords = 4
-	clauses := strings.Split(statementOf(f.OnFirstReplica())[0], ": ")
-	for i := len(clauses) - 1; i > 0; i-- {
-		words := wording(strings.Join(clauses[i:], ": "))
-		if len(strings.Fields(words))-strings.Count(words, value) >= fewestWords {
-			return words
+	clauses := strings.Split(Of(f).Text, ": ")
+	for i := len(clauses) - 1; i >= 0 && f.Text != ""; i-- {
+		last := strings.Join(clauses[i:], ": ")
+		isWrapped := i > 0 || f.Kind != event.FailedCheck
+		if isWrapped && len(slices.DeleteFunc(fields(last), mayBeValue)) >= fewestWords {
+			return last
 		}
 	}
 	return ""
@@ -154,16 +103,16 @@ func LastError(f *event.Failure) string {
 var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pipe|no route to host|unreachable|unavailable|` +
 	`timed out|i/o timeout|deadline exceeded|context canceled|closed network connection|\bEOF\b`)
 
-// IsOutage reports whether a failure has the error of a server that is down or stuck.
-func IsOutage(f *event.Failure) bool { return outage.MatchString(Statement(f)) }
-
-// IsConsequence reports whether a failure only shows the outage that an earlier panic or exit of its run
-// has caused. A wrong result, a leak or the panic of a host may be another bug.
+// IsConsequence reports whether a failure only shows the outage that an earlier one of its run has caused or
+// reported. A wrong result, a leak or the panic of a host may be another bug.
 func IsConsequence(f, earlier *event.Failure) bool {
 	hostPanics := func(f *event.Failure) bool { return f.Kind == event.Panic && f.Host != "" }
-	if hostPanics(f) || !hostPanics(earlier) && earlier.Kind != event.EarlyExit {
+	switch {
+	case earlier.Kind == event.TimedOut: // a goroutine that is blocked has a place of its own
+		return f.Identity().Kind == event.TimedOut
+	case hostPanics(f) || !hostPanics(earlier) && earlier.Kind != event.EarlyExit:
 		return false
 	}
 	needsProcess := f.Kind == event.TimedOut || f.Kind == event.Panic
-	return needsProcess && !earlier.Recovered || IsOutage(f)
+	return needsProcess && !earlier.Recovered || outage.MatchString(Summary(f.Text))
 }

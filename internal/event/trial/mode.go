@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/generation"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -19,9 +21,7 @@ type Mode struct {
 	// Avoid holds the faults that the run leaves out, as valid [point.Needs], or is "".
 	Avoid string `json:",omitempty"`
 
-	// Ignore has a line with the [cause.Gist] of each failure that counts as known, so that another
-	// failure of the same seed can be diagnosed.
-	Ignore string `json:",omitempty"`
+	Focus Focus `json:",omitzero"`
 
 	// Generation is that of the saved failure or the fuzz input that the run is for.
 	Generation generation.Generation `json:",omitempty"`
@@ -29,6 +29,23 @@ type Mode struct {
 	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
 	// the same until its faults have ended.
 	Thorough bool `json:",omitempty"`
+}
+
+// A Focus is the failure that a rerun is to show. If another one comes first, the run is repeated with all
+// others set aside, so that none hides it.
+type Focus struct {
+	cause.Symptom
+	Alone bool // the others are set aside
+}
+
+// Excludes reports whether the focus sets a failure aside. A runaway ends its run in any case.
+func (c *Focus) Excludes(f *event.Failure) bool {
+	if !c.Alone || !f.Kind.Repeats() || f.Kind == event.Runaway {
+		return false
+	}
+	shown := *f
+	shown.HideSecrets()
+	return !c.Same(cause.Of(&shown))
 }
 
 // Avoided returns the faults of Avoid.

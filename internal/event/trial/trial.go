@@ -64,9 +64,8 @@ type Hooks struct {
 	// Draws is called before each world of the run, and returns the observer of its draws.
 	Draws func() hook.DrawObserver
 
-	// Known reports whether the test sets aside a failure with this message. During the run it is
-	// called in kernel context.
-	Known func(message string) bool
+	// Known reports whether the test sets a failure aside. During the run it is called in kernel context.
+	Known func(*event.Failure) bool
 
 	// Reseed is called first, and returns the seed to run in place of the sweep's.
 	Reseed func(seed uint64) uint64
@@ -131,9 +130,9 @@ type Outcome struct {
 	Inputs   []draw.Draw // likewise
 	Calls    calls.Log   // of a generated workload
 	Failures []event.Failure
-	Omitted  int       // failures beyond maxFailures
-	causes   cause.Set // of Failures, once they have reached that number
-	Gaps     []string  // what hosts needed that is not simulated
+	Omitted  int            // failures beyond maxFailures
+	messages cause.Messages // of Failures, once they have reached that number
+	Gaps     []string       // what hosts needed that is not simulated
 	Notices  notice.List
 	Notes    []string           // for the report of a failure
 	Binaries installed.Manifest // the real files that hosts ran
@@ -152,9 +151,11 @@ type Outcome struct {
 
 	BlockedAtFailure []sched.Wait // if the first failure is a timeout
 
-	// While the run lasts, failures that Knows matches go to SetAside instead of Failures.
-	Knows    func(message string) bool // see Hooks.Known
+	// While the run lasts, the failures that Knows accepts or Focus excludes go to SetAside instead of Failures.
+	Knows    func(*event.Failure) bool // see Hooks.Known
+	Focus    Focus
 	SetAside []event.Failure
+	obstacle *event.Failure // the last one that Focus has excluded, if it has ended the run or a process
 
 	// Ignored holds the violations that oracles have returned to the test. They become failures unless
 	// the test has reported an error through testing.T, which only the harness sees.
@@ -234,26 +235,34 @@ func (o *Outcome) addCause(f event.Failure) bool {
 	if len(o.Failures) >= maxFailures+maxFurtherCauses {
 		return false
 	}
-	if o.causes == nil {
+	if o.messages.Examples == nil {
 		for _, old := range o.Failures {
-			o.causes.Add(old)
+			o.messages.Add(cause.ExampleOf(&old))
 		}
 	}
-	return o.causes.Add(f)
+	return o.messages.Add(cause.ExampleOf(&f))
 }
 
 // IsKnown reports whether f is to be set aside. During the run it is called in kernel context.
-func (o *Outcome) IsKnown(f event.Failure) bool {
+func (o *Outcome) IsKnown(f event.Failure) bool { return o.IsAccepted(f) || o.Focus.Excludes(&f) }
+
+// IsAccepted reports whether the test itself sets f aside.
+func (o *Outcome) IsAccepted(f event.Failure) bool {
 	endsSweep := o.Runaway && !o.Livelock
-	if o.Knows == nil || f.Kind == event.ToolError || endsSweep {
-		return false
-	}
-	return f.Matches(o.Knows)
+	return o.Knows != nil && f.Kind != event.ToolError && !endsSweep && o.Knows(&f)
 }
 
 // EndKnown stops setting failures aside. If the run has no others, they become its failures.
 func (o *Outcome) EndKnown() {
-	o.Knows, o.Known = nil, len(o.Failures) == 0 && len(o.SetAside) > 0
+	o.Known = len(o.Failures) == 0 && len(o.SetAside) > 0
+	endsRun := o.CutShort()
+	for _, f := range o.SetAside {
+		endsProcess := f.Kind == event.EarlyExit || f.Kind == event.Panic && !f.Recovered
+		if (endsRun || endsProcess) && !o.IsAccepted(f) {
+			o.obstacle = &f
+		}
+	}
+	o.Knows, o.Focus = nil, Focus{}
 	if o.Known {
 		for _, f := range o.SetAside {
 			o.FailAt(f)
@@ -285,10 +294,14 @@ func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
 // In the zero Summary the run has neither passed nor failed: it was skipped, cut short or lost.
 type Summary struct {
 	Passed    bool
-	Key       event.Key     // of the first failure
-	Message   string        // see [cause.Statement]
-	At        time.Duration // of that failure
-	Loop      []event.Frame // likewise
+	Symptom   cause.Symptom     // of the first failure
+	Kind      event.FailureKind // likewise
+	Message   string            // likewise; see [cause.Summary]
+	At        time.Duration     // likewise
+	Loop      []event.Frame     // likewise
+	Spin      bool              // likewise
+	Follows   bool              // that is a consequence of one that was set aside
+	Hindered  bool              // it was itself set aside, but may have kept the run from showing its Focus
 	Expected  bool
 	Forced    bool
 	Abandoned bool
@@ -301,9 +314,18 @@ type Summary struct {
 	Decisions []sched.Decision // up to the first failure, if recorded; may be omitted for a Future
 }
 
-// Cause returns the cause of the first failure, for the level [cause.Rerun].
-func (s *Summary) Cause() cause.Cause {
-	return cause.Cause{Symptom: cause.Symptom{Key: s.Key}, Message: s.Message, Loop: s.Loop}
+// FailsLike reports whether a rerun has the failure of a target, and not merely as the consequence of another.
+func (s *Summary) FailsLike(target *Summary) bool {
+	isOwn := !s.Hindered && (!s.Follows || target.Follows)
+	return isOwn && s.Expected == target.Expected && (s.Symptom.Same(target.Symptom) || s.SharesLoop(target))
+}
+
+// SharesLoop reports whether two runs are stuck in one loop. It is chance which of its lines they report.
+func (s *Summary) SharesLoop(other *Summary) bool {
+	if len(s.Loop) == 0 || len(other.Loop) == 0 {
+		return s.Spin && other.Spin
+	}
+	return slices.Contains(s.Loop, other.Loop[0]) && slices.Contains(other.Loop, s.Loop[0])
 }
 
 // Summary summarizes the outcome.
@@ -311,14 +333,19 @@ func (o *Outcome) Summary() Summary {
 	if o.Unsettled {
 		return Summary{Steps: o.Steps(), CPU: o.CPU}
 	}
+	if f := o.obstacle; f != nil && !o.Failed() {
+		return Summary{Symptom: cause.Of(f), Message: cause.Summary(f.Message), At: f.At, Hindered: true, Hurried: o.Hurried, Steps: o.Steps(), CPU: o.CPU}
+	}
 	if !o.Failed() {
 		passed := !o.Skipped && !o.Abandoned && !o.CutShort()
 		return Summary{Passed: passed, Abandoned: o.Abandoned, Waited: o.LongestWait, Steps: o.Steps(), CPU: o.CPU}
 	}
 	f := &o.Failures[0]
+	causesIt := func(earlier event.Failure) bool { return earlier.At <= f.At && cause.IsConsequence(f, &earlier) }
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
 	return Summary{
-		Key: f.Key(), Message: cause.Statement(f), At: f.At, Loop: f.Loop,
+		Symptom: cause.Of(f), Kind: f.Kind, Message: cause.Summary(f.Message), At: f.At, Loop: f.Loop, Spin: f.IsSpin(),
+		Follows:  slices.ContainsFunc(o.SetAside, causesIt),
 		Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
 		Abandoned: o.Abandoned, Hurried: o.Hurried, WaitBegan: o.WaitBegan, Taken: o.Taken,
 		Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),

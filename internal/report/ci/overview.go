@@ -85,7 +85,7 @@ func fingerprintsOf(rows []*report.Row) map[*report.Row]string {
 	counts := map[string]int{}
 	fingerprints := map[*report.Row]string{}
 	for _, row := range rows {
-		c := cause.Cause{Symptom: row.Reports[0].Symptom(), Seen: cause.Seen{Symptoms: row.Checks}, Requires: row.Cause}
+		c := cause.Cause{Symptom: row.Reports[0].Symptom(), Requires: row.Cause}
 		test := report.TestID{Package: row.Package, Test: row.Test, Call: row.Call}
 		fingerprint := test.Label() + ": " + c.Fingerprint()
 		counts[fingerprint]++
@@ -99,7 +99,7 @@ func findingOf(r *report.Report, root sarif.Root) *Finding {
 	first := r.Failures[0]
 	f := &Finding{
 		Cause: text.Printable(r.Summary()), Tests: []*Occurrence{{Report: *r, Failed: max(len(r.Seeds), 1)}},
-		Site:     r.Test + " " + cmp.Or(first.Name, event.Shape(first.Message)),
+		Site:     r.Test + " " + cause.Cause{Symptom: r.Symptom()}.Fingerprint(),
 		Artifact: root.Artifact(filepath.Join(string(root), "go.mod")), Line: 1,
 	}
 	f.ID = r.Package + ": " + f.Site

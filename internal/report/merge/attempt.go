@@ -72,7 +72,9 @@ func (a *attempt) symptomOf(r *report.Report) *cause.Symptom {
 		}
 	}
 	own := r.Symptom()
-	i := slices.IndexFunc(recorded, func(s cause.Symptom) bool { return s.Key == own.Key })
+	i := slices.IndexFunc(recorded, func(s cause.Symptom) bool {
+		return s.Kind == own.Kind && s.Place.String() == own.Place.String()
+	})
 	if i < 0 || slices.Contains(recorded, own) {
 		return nil
 	}

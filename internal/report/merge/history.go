@@ -20,49 +20,7 @@ func pastRows(earlier *report.Overview) []*report.Row {
 	if earlier.Status == report.StatusIncomplete { // or completing a sweep would hide its new causes
 		past = slices.DeleteFunc(past, (*report.Row).IsNew)
 	}
-	learnValues(past)
 	return past
-}
-
-// learnValues adds to each row what all rows of its test show about the values in its message. A rare bug
-// has one seed a night, and so a row for each of its keys.
-func learnValues(rows []*report.Row) {
-	for _, row := range rows {
-		var pooled cause.Seen
-		for _, other := range rows {
-			if other.TestID == row.TestID && len(row.Checks) > 0 && slices.ContainsFunc(other.Checks, row.Checks[0].Like) {
-				pooled.Symptoms = append(pooled.Symptoms, other.Checks...)
-				pooled.Seeds += other.Seeds
-			}
-		}
-		for _, check := range slices.Clone(row.Checks) {
-			addGeneral(row, pooled.Generalize(check))
-		}
-	}
-}
-
-// addGeneral adds a check with wildcards to a row, and ignores any other.
-func addGeneral(row *report.Row, check cause.Symptom) {
-	if check.IsGeneral() && row.Hunt == "" && !slices.Contains(row.Checks, check) {
-		row.Checks = append(row.Checks, check)
-	}
-}
-
-// recall returns the value of [triage.Sorter.Earlier] for a test. A new message then gets a row of its own,
-// even if the seeds at hand would take its new word for a value.
-func recall(id report.TestID, past []*report.Row) func(cause.Symptom) *report.Row {
-	known := map[cause.Symptom]*report.Row{}
-	return func(s cause.Symptom) *report.Row {
-		if old, ok := known[s]; ok {
-			return old
-		}
-		row := &report.Row{TestID: id, Checks: []cause.Symptom{s}, Families: point.AllFamilies}
-		known[s] = nil
-		if matches := findMatches([]*report.Row{row}, past); len(matches) > 0 {
-			known[s] = matches[0].old
-		}
-		return known[s]
-	}
 }
 
 // Compare sets the trend of each cause, and adds those of an earlier report that have not recurred.
@@ -74,16 +32,16 @@ func Compare(now, earlier *report.Overview) {
 		for _, m := range matches {
 			recurred[m.old] = true
 		}
-		// A saved failure that fails again is new. Unlike seeds, it cannot have passed by chance.
+		matches = withoutSecondLines(matches)
 		fixed := outcomeOf(earlier, t.TestID).Fixed
-		regressed := func(r *report.Report) bool { return r.Saved != "" && slices.Contains(fixed, r.Seed) }
-		matches = slices.DeleteFunc(matches, func(m match) bool { return slices.ContainsFunc(m.row.Reports, regressed) })
-		for _, m := range setTrends(t.Rows, matches) {
-			if doubt := m.doubt(); doubt != "" {
-				message := fmt.Sprintf("an ongoing cause may hide a new bug, since it %s: %s", doubt, m.row.Message)
+		for _, row := range t.Rows {
+			own := slices.DeleteFunc(slices.Clone(matches), func(m match) bool { return m.row != row })
+			setTrend(row, own, fixed)
+			if doubt := doubtOf(row, own); doubt != "" {
+				message := fmt.Sprintf("an ongoing cause may hide a new bug, since it %s: %s", doubt, row.Message)
 				now.Notices = append(now.Notices, report.Remark{TestID: t.TestID, Message: message})
 			}
-			m.inheritValues()
+			inherit(row, own)
 		}
 	}
 	for _, old := range past {
@@ -93,15 +51,13 @@ func Compare(now, earlier *report.Overview) {
 	}
 }
 
-// A match says that a row has the cause of an earlier one, to judge by a check of each.
+// A match says that a check of a row has the identity of an earlier one. Their words may still differ.
 type match struct {
 	row, old        *report.Row
-	check, oldCheck cause.Symptom
+	check, oldCheck cause.Example
 }
 
-func (m match) isExact() bool { return m.check.Wording == m.oldCheck.Wording }
-
-// findMatches returns the matches of some rows, the most likely first.
+// findMatches returns the matches of some rows, those with the nearest lines first.
 func findMatches(rows, past []*report.Row) (list []match) {
 	for _, row := range rows {
 		for _, old := range past {
@@ -111,92 +67,123 @@ func findMatches(rows, past []*report.Row) (list []match) {
 			}
 		}
 	}
-	distance := func(m match) int {
-		moved := m.check.Place.Line - m.oldCheck.Place.Line
-		d := max(moved, -moved)
-		if !m.isExact() {
-			d += math.MaxInt32 / 2
-		}
-		return d
-	}
-	slices.SortStableFunc(list, func(a, b match) int { return cmp.Compare(distance(a), distance(b)) })
+	slices.SortStableFunc(list, func(a, b match) int { return cmp.Compare(a.distance(), b.distance()) })
 	return list
 }
 
+func (m match) distance() int {
+	moved := m.check.Place.Line - m.oldCheck.Place.Line
+	return max(moved, -moved)
+}
+
 func matchChecks(row, old *report.Row) (list []match) {
-	for _, c := range row.Causes() {
-		for _, d := range old.Causes() {
-			if cause.Compare(c, d, cause.Night) == cause.Same {
-				list = append(list, match{row: row, old: old, check: c.Symptom, oldCheck: d.Symptom})
+	for _, c := range row.Checks {
+		for _, d := range old.Checks {
+			m := match{row: row, old: old, check: c, oldCheck: d}
+			if (c.Resembles(d.Symptom) || m.resemblesReleased()) && m.hasFaults() {
+				list = append(list, m)
 			}
 		}
 	}
 	return list
 }
 
-// inheritValues lets a row keep what the earlier seeds have shown about the values in its message.
-func (m match) inheritValues() {
-	for _, check := range m.old.Checks {
-		if check.Key == m.oldCheck.Key {
-			check.Key = m.check.Key
-			addGeneral(m.row, check)
-		}
+// hasFaults reports whether the row can have the faults that the earlier one requires.
+func (m match) hasFaults() bool {
+	now, old := m.row.Cause, m.old.Cause
+	switch {
+	case old == nil || m.check.IsLocated():
+		return true
+	case now != nil:
+		return !now.Excludes(old) && !now.DamagesOtherFile(old)
 	}
+	return old.Unproven || old.FitsFaults(m.row.Families)
 }
 
-// setTrends lets each earlier check account for only one line, so that it cannot hide a new bug at a
-// similar check. It returns the matches that it has accepted.
-func setTrends(rows []*report.Row, matches []match) (accepted []match) {
-	type check struct {
-		old  *report.Row
-		line int
+// withoutSecondLines lets each earlier statement account for only one line, so that it cannot hide a new bug at
+// a similar one in its function.
+func withoutSecondLines(matches []match) []match {
+	type statement struct {
+		old   *report.Row
+		check cause.Symptom
 	}
-	claims := map[check]match{}
-	for _, r := range rows {
-		r.Trend = report.New
+	claims := map[statement]cause.Symptom{}
+	return slices.DeleteFunc(matches, func(m match) bool {
+		old := statement{m.old, m.oldCheck.Check()}
+		if _, isClaimed := claims[old]; !isClaimed {
+			claims[old] = m.check.Check()
+		}
+		return claims[old] != m.check.Check()
+	})
+}
+
+// setTrend makes a row ongoing if each of its messages has occurred before. Fixed holds the seeds whose saved
+// failures had passed. One that fails again is new, since unlike a seed it cannot have passed by chance.
+func setTrend(row *report.Row, matches []match, fixed []uint64) {
+	row.Trend = report.New
+	regressed := func(r *report.Report) bool { return r.Saved != "" && slices.Contains(fixed, r.Seed) }
+	isNew := func(x cause.Example) bool {
+		asked := map[*report.Row]bool{}
+		hadWords := func(m match) bool {
+			isFirst := m.check == x && !asked[m.old]
+			asked[m.old] = asked[m.old] || isFirst
+			return isFirst && m.hadWords()
+		}
+		return x.Message != "" && !slices.ContainsFunc(matches, hadWords)
 	}
+	if len(matches) == 0 || slices.ContainsFunc(row.Reports, regressed) || slices.ContainsFunc(row.Checks, isNew) {
+		return
+	}
+	row.Trend = report.Ongoing
+	row.Earlier = float64(matches[0].old.Seeds) / float64(max(matches[0].old.Ran, 1))
+}
+
+// hadWords reports whether the earlier row had the words of the check, apart from those that varied in it.
+func (m match) hadWords() bool {
+	if m.resemblesReleased() {
+		return m.hasReleasedMessage()
+	}
+	hasIdentity := func(x cause.Example) bool { return x.Identity == m.check.Identity }
+	return cause.MessagesOf(m.old.Checks, hasIdentity).Has(m.check.Symptom)
+}
+
+// inherit lets a row keep the earlier messages of its checks. A rare bug has one seed a night, and only several
+// nights show which of its words vary.
+func inherit(row *report.Row, matches []match) {
+	var all cause.Messages
+	all.AddAll(row.Checks)
+	added := map[cause.Example]bool{}
 	for _, m := range matches {
-		old := check{m.old, m.oldCheck.Place.Line}
-		claim, claimed := claims[old]
-		taken := claimed && m.check.Place.Line != claim.check.Place.Line
-		if m.row.Trend == report.Ongoing || taken {
-			continue
+		if x := m.oldCheck; !added[x] && !m.resemblesReleased() {
+			added[x] = true
+			x.Place, x.Message = m.check.Place, ""
+			all.Add(x)
 		}
-		claims[old] = m
-		m.row.Trend = report.Ongoing
-		m.row.Earlier = float64(m.old.Seeds) / float64(max(m.old.Ran, 1))
-		accepted = append(accepted, m)
 	}
-	return accepted
+	row.Checks = all.Examples
 }
 
-// doubt returns a clause if an accepted match may be wrong.
-func (m match) doubt() string {
+// doubtOf returns a clause if a row may be wrong to count as ongoing.
+func doubtOf(r *report.Row, matches []match) string {
 	const factor, fewest = 10, 10
-	r := m.row
-	matches := matchChecks(r, m.old)
-	isFurther := func(s cause.Symptom) bool {
-		return !slices.ContainsFunc(matches, func(other match) bool { return other.check == s })
+	if r.Trend != report.Ongoing || r.Known {
+		return ""
 	}
-	isNew := func(message string) bool {
-		return !slices.ContainsFunc(m.old.Consequences, func(old string) bool { return sameText(old, message) })
+	m := matches[0]
+	isNew := func(c cause.Example) bool {
+		return !slices.ContainsFunc(m.old.Consequences, func(old cause.Example) bool { return cause.Alike(old.Message, c.Message) })
 	}
 	switch {
-	case r.Known:
 	case r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran):
 		return "was far less frequent"
-	case m.check.Place.Line != m.oldCheck.Place.Line:
+	case m.distance() > 0 && !m.check.IsNamed():
 		return fmt.Sprint("was at line ", m.oldCheck.Place.Line)
-	case slices.ContainsFunc(r.Checks, isFurther) || slices.ContainsFunc(r.Consequences, isNew):
+	case slices.ContainsFunc(r.Consequences, isNew):
 		return "had fewer messages"
-	case r.Hunt != "" && !sameText(r.Message, m.old.Message): // only its line identifies it
+	case r.Hunt != "" && !cause.Alike(r.Message, m.old.Message): // only its line identifies it
 		return "had another message"
 	}
 	return ""
-}
-
-func sameText(a, b string) bool {
-	return cause.Compare(cause.Cause{Message: a}, cause.Cause{Message: b}, cause.Text) == cause.Same
 }
 
 // absence returns an earlier cause that has not recurred. It is gone if, at an unchanged rate, there is at

@@ -24,7 +24,6 @@ import (
 type Results struct {
 	Files    []*File
 	order    []report.TestID // in which the tests first occur
-	past     []*report.Row   // see Recall
 	attempts map[report.TestID][]*attempt
 	codes    map[string]report.Code // for each package, that of most attempts, or in a tie the later one
 	votes    map[vote]int
@@ -163,11 +162,10 @@ func (s *sweep) mergeSeeds() {
 }
 
 // sortFailures groups the failures as a single sweep does, with the diagnoses of all attempts.
-func (s *sweep) sortFailures(past []*report.Row) {
+func (s *sweep) sortFailures() {
 	sorter := triage.New(&s.Count)
-	sorter.Earlier = recall(s.TestID, past)
 	for _, x := range s.samples {
-		sorter.AddSample(*x)
+		sorter.AddSample(x)
 	}
 	// A diagnosis may be that of other results.
 	isStale := func(r report.Run) bool { return r.Saved == "" && len(s.attempts) > 0 && !isFailure(s.verdicts[r.Seed]) }
@@ -221,10 +219,9 @@ func (s *sweep) completeRow(r *report.Row) {
 		r.Families = point.AllFamilies
 	}
 	if len(r.Reports) == 0 && !r.Known {
-		c := r.Checks[0]
-		failure := event.Failure{Kind: c.Kind, Place: c.Place, Name: c.Name, Message: r.Message}
+		failure := event.Failure{Kind: r.Failure.Kind, Place: r.Failure.Place, Name: r.Failure.Subject, Message: r.Message}
 		rerun := fmt.Sprintf("%s -dst.seed=%d", cmp.Or(s.attempts[0].Command, "dst test"), r.Mildest)
-		r.Reports = []*report.Report{{Seed: r.Mildest, Ran: r.Ran, Failures: []event.Failure{failure}, Rerun: rerun, Untimed: true}}
+		r.Reports = []*report.Report{{Seed: r.Mildest, Ran: r.Ran, Failures: []event.Failure{failure}, Rerun: rerun, Untimed: true, Sampled: &r.Failure}}
 	}
 	for _, rep := range r.Reports {
 		rep.Package = s.Package
@@ -250,9 +247,6 @@ func (all *Results) Failures(id report.TestID) (*report.Outcome, []*report.Sampl
 	return nil, nil, nil
 }
 
-// Recall makes the rows of the results follow those of an earlier report, for [Compare].
-func (all *Results) Recall(earlier *report.Overview) { all.past = pastRows(earlier) }
-
 // OfCommand is like Overview, for the results of one dst test. That may be a shard or a diagnosis, so
 // it does not look for the rest of the sweep.
 func (all *Results) OfCommand() *report.Overview {
@@ -271,7 +265,7 @@ func (all *Results) OfCommand() *report.Overview {
 				s.Count.OtherFailure = s.Count.OtherFailure || a.summary.OtherFailure
 			}
 		}
-		s.sortFailures(nil)
+		s.sortFailures()
 		s.addErrors(&o)
 		o.Tests = append(o.Tests, &s.Outcome)
 	}
@@ -284,7 +278,7 @@ func (all *Results) Overview() *report.Overview {
 	shards := map[string][]*attempt{} // by package
 	for _, id := range all.tests() {
 		s := all.sweepOf(id)
-		s.sortFailures(all.past)
+		s.sortFailures()
 		o.Tests = append(o.Tests, &s.Outcome)
 		s.addGaps(&o)
 		s.addErrors(&o)

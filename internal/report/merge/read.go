@@ -265,7 +265,7 @@ func (r *reader) add(e *report.Entry) {
 	}
 	if x := e.Sample; x != nil {
 		c := &x.Symptom
-		r.share(&c.Place.Function, &c.Place.File, &c.Name, &c.Wording, &x.Error, &x.Ignore, &x.Kinds, &x.Profile)
+		r.share(&c.Function, &c.Place.File, &c.Subject, &c.Text, &c.Wording, &x.Error, &x.After, &x.Kinds, &x.Profile)
 	}
 	if e.Points != nil {
 		r.Points = append(r.Points, *e)

@@ -3,15 +3,14 @@ package triage
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
 
 // admits reports whether a seed has the faults that the finding's cause is known to require.
-func admits(f *report.Finding, m member) bool {
-	return f.Cause.Unproven || f.Cause.FitsFaults(m.faults, f.Failure.Kind)
+func admits(f *report.Finding, m *report.Sample) bool {
+	return f.Failure.IsLocated() || f.Cause.Unproven || f.Cause.FitsFaults(m.Families)
 }
 
 // PutFinding adds a finding, in place of an earlier one for the same run and failure.
@@ -30,35 +29,12 @@ func (s *Sorter) findingsByGroup() map[cause.Symptom][]*report.Finding {
 	return all
 }
 
-// causeOf returns the cause of a finding.
-func (s *Sorter) causeOf(f *report.Finding) cause.Cause {
-	seen := cause.Seen{Symptoms: s.groupOf(f.Failure).symptoms}
-	return cause.Cause{Symptom: f.Failure, Seen: seen, Requires: f.Cause, Follows: f.Follows}
-}
-
-// FaultFree returns the value of [trial.Mode.Ignore] for the failures that are known to need no fault,
-// apart from those that could be taken for a given one.
-func (s *Sorter) FaultFree(except *event.Failure) string {
-	var failures []event.Failure
-	for _, f := range s.findings {
-		if f.Cause == nil || len(f.Cause.Faults) > 0 || f.Failure.Key == cause.Of(except).Key {
-			continue
-		}
-		for _, message := range s.groupOf(f.Failure).texts {
-			if cause.Gist(message) != cause.Gist(except.Message) {
-				failures = append(failures, event.Failure{Message: message})
-			}
-		}
-	}
-	return report.Ignoring(failures)
-}
-
 // findingFor returns the first of some findings that fits a seed best, or nil if it has the faults of none.
-func findingFor(m member, findings []*report.Finding) *report.Finding {
+func findingFor(m *report.Sample, findings []*report.Finding) *report.Finding {
 	criteria := []func(*report.Finding) bool{
-		func(f *report.Finding) bool { return f.Run == report.Run{Seed: m.seed} },
-		func(f *report.Finding) bool { return f.Explains(m.faults, m.wording) && f.Matches(m.faults) },
-		func(f *report.Finding) bool { return f.Explains(m.faults, m.wording) },
+		func(f *report.Finding) bool { return f.Run == report.Run{Seed: m.Seed} },
+		func(f *report.Finding) bool { return f.Explains(m) && f.Matches(m.Families) },
+		func(f *report.Finding) bool { return f.Explains(m) },
 		func(f *report.Finding) bool { return admits(f, m) },
 	}
 	for _, fits := range criteria {
@@ -95,12 +71,12 @@ func (s *Sorter) FaultFreeSeed(rep *report.Report) (seed uint64, ok bool) {
 		}
 	}
 	for _, m := range s.groupOf(symptom).members {
-		isFree := m.faults == 0
-		if c := diagnosed[m.seed]; c != nil { // it may need a lost packet, which Chaos does not count
+		isFree := m.Families == 0
+		if c := diagnosed[m.Seed]; c != nil { // it may need a lost packet, which Chaos does not count
 			isFree = c.IsFaultFree()
 		}
-		if isFree && (cause.Symptom{Wording: m.wording}).Words() == symptom.Words() {
-			return m.seed, true
+		if isFree && m.Symptom.PlainWords() == symptom.PlainWords() {
+			return m.Seed, true
 		}
 	}
 	return 0, false

@@ -28,17 +28,10 @@ func (s *Sorter) Rows(id report.TestID) []*report.Row {
 			out.Common = ^r.lacking
 		}
 		out.Exposed = out.CountEvidence(s.count) + s.count.Ran - s.count.CountPassed(0)
-		out.Consequences = r.consequences()
+		out.Consequences = r.consequences().Examples
 		out.Avoided = s.count.Avoided
 		out.Needs = out.Requirement(s.count.Passing)
-		for _, g := range r.groups {
-			out.Checks = append(out.Checks, g.symptoms...)
-		}
-		for _, rep := range r.reports {
-			if c := rep.Symptom(); !slices.Contains(out.Checks, c) {
-				out.Checks = append(out.Checks, c)
-			}
-		}
+		out.Checks = s.messagesOf(r).Examples
 		list = append(list, out)
 	}
 	slices.SortStableFunc(list, func(a, b *report.Row) int { return cmp.Compare(b.Seeds, a.Seeds) })
@@ -47,7 +40,7 @@ func (s *Sorter) Rows(id report.TestID) []*report.Row {
 
 // savedSummary returns the group of a saved failure whose cause no seed has had.
 func savedSummary(rep *report.Report) report.Group {
-	g := report.Group{Message: rep.Summary(), Mildest: rep.Seed, Uncounted: true}
+	g := report.Group{Message: rep.Summary(), Failure: rep.DescribedSymptom(), Mildest: rep.Seed, Uncounted: true}
 	if rep.Diagnosis != nil {
 		g.Cause = rep.Diagnosis.Cause
 	}

@@ -18,6 +18,7 @@ type row struct {
 	findings []*report.Finding // that have shown its cause
 	groups   []*group          // from which it has seeds
 	split    bool              // another row has seeds from one of them too
+	members  []*report.Sample
 	seeds    []uint64
 	faults   point.Family     // that any of its seeds has had
 	lacking  point.Family     // that some of them have not had
@@ -27,7 +28,10 @@ type row struct {
 
 // sameCause reports whether two findings with causes belong in one row.
 func (s *Sorter) sameCause(f, g *report.Finding) bool {
-	return cause.Compare(s.causeOf(f), s.causeOf(g), cause.Sweep) != cause.Different
+	causeOf := func(f *report.Finding) cause.Cause {
+		return cause.Cause{Symptom: f.Failure, Requires: f.Cause, Follows: f.Follows}
+	}
+	return cause.IsOneBug(causeOf(f), causeOf(g), s.nameOf(f.Failure) == s.nameOf(g.Failure))
 }
 
 // rows divides the failures by their causes, in the order in which they first occurred.
@@ -38,7 +42,7 @@ func (s *Sorter) rows() []*row {
 	first := map[uint64]*row{}            // of each seed
 	partsOf := map[cause.Symptom][]*row{} // of each group
 	for _, g := range s.groups {
-		own := slices.DeleteFunc(slices.Clone(findings[g.symptoms[0]]), func(f *report.Finding) bool { return g.Known || rowOf[f] == nil })
+		own := slices.DeleteFunc(slices.Clone(findings[g.symptom]), func(f *report.Finding) bool { return g.Known || rowOf[f] == nil })
 		if f := s.presumed(g); f != nil && len(own) == 0 {
 			own = []*report.Finding{f}
 		}
@@ -52,7 +56,7 @@ func (s *Sorter) rows() []*row {
 			parts[0].counts.Merge(g.Group)
 		}
 		if !g.Known {
-			partsOf[g.symptoms[0]] = parts
+			partsOf[g.symptom] = parts
 		}
 	}
 	for _, rep := range s.Reports {
@@ -100,16 +104,16 @@ func (s *Sorter) presumed(g *group) *report.Finding {
 // alwaysFollows reports whether all seeds of a group also have another failure, and not by chance.
 func (s *Sorter) alwaysFollows(g, first *group) bool {
 	const significant = 0.01
-	if first.Later || len(g.members) < 2 || !g.symptoms[0].Kind.Repeats() {
+	if first.Later || g.Seeds < 2 || !g.symptom.Kind.Repeats() {
 		return false
 	}
 	seeds := map[uint64]bool{}
 	for _, m := range first.members {
-		seeds[m.seed] = true
+		seeds[m.Seed] = true
 	}
-	always := !slices.ContainsFunc(g.members, func(m member) bool { return !seeds[m.seed] })
+	always := !slices.ContainsFunc(g.members, func(m *report.Sample) bool { return !seeds[m.Seed] })
 	rate := float64(len(seeds)) / float64(s.count.Ran)
-	return always && math.Pow(rate, float64(len(g.members))) < significant
+	return always && math.Pow(rate, float64(g.Seeds)) < significant
 }
 
 // joinFindings returns a row for each finding with a cause.
@@ -154,17 +158,18 @@ func (s *Sorter) divide(g *group, findings []*report.Finding, rowOf map[*report.
 	for _, m := range g.members {
 		f := findingFor(m, findings)
 		if f == nil {
-			f = s.withError(g.samples[0].Error, m.faults)
+			f = s.withError(g.samples[0].Error, m.Families)
 		}
 		r := rowOf[f]
 		if r == nil && g.Later && len(findings) > 0 {
-			r = first[m.seed]
+			r = first[m.Seed]
 		}
 		r = cmp.Or(r, rest)
-		first[m.seed] = cmp.Or(first[m.seed], r)
-		r.seeds = append(r.seeds, m.seed)
-		r.faults |= m.faults
-		r.lacking |= ^m.faults
+		first[m.Seed] = cmp.Or(first[m.Seed], r)
+		r.members = append(r.members, m)
+		r.seeds = append(r.seeds, m.Seed)
+		r.faults |= m.Families
+		r.lacking |= ^m.Families
 		parts = appendRow(parts, r)
 	}
 	if len(parts) == 0 { // the failures are known
@@ -198,8 +203,8 @@ func (s *Sorter) Unreported() []report.Sample {
 		if len(r.reports) > 0 {
 			continue
 		}
-		if x, ok := r.cheapest(); ok && x.IsDiagnosable() && !x.Later() {
-			list = append(list, x.Sample)
+		if x, ok := r.cheapest(); ok && x.IsDiagnosable() {
+			list = append(list, *x.Sample)
 		}
 	}
 	return list
@@ -250,21 +255,6 @@ func (s *Sorter) ReportsLike(rep *report.Report) []*report.Report { return s.row
 // SeedsOf returns the seeds that have failed for the cause of one of s.Reports.
 func (s *Sorter) SeedsOf(rep *report.Report) []uint64 { return s.rowOf(rep).seeds }
 
-// Messages returns the messages in the row of one of s.Reports, and those of the other rows. Each of
-// its own groups starts with what its messages have in common, so that one pattern can cover them.
-func (s *Sorter) Messages(rep *report.Report) (own, others []string) {
-	for _, r := range s.rows() {
-		for _, g := range r.groups {
-			if slices.Contains(r.reports, rep) {
-				own = slices.Concat(own, []string{maskDifferences(g.messages())}, g.messages(), g.consequences)
-			} else {
-				others = append(others, g.messages()...)
-			}
-		}
-	}
-	return append(own, rep.Summary()), others
-}
-
 // minimized returns the seeds whose minimized runs have shown the row's cause.
 func (r *row) minimized() []uint64 {
 	var seeds []uint64
@@ -288,9 +278,9 @@ func (r *row) alternativesTo(shown *cause.Requirements) []*cause.Requirements {
 			if len(c.Faults) == 0 && !c.IsFaultFree() { // its disturbances do not stand in for a fault
 				return c.List() == f.Cause.List()
 			}
-			return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind)
+			return c.FitsFaults(f.Cause.Faults.Families())
 		}
-		sameBug := f.Cause.SharesTrigger(shown) || f.Cause.SharesLock(shown)
+		sameBug := f.Failure.IsLocated() || f.Cause.SharesTrigger(shown) || f.Cause.SharesLock(shown)
 		if sameBug && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
 			listed = append(listed, f.Cause)
 		}
@@ -331,14 +321,6 @@ func (s *Sorter) PruneHints(reports ...*report.Report) {
 	}
 }
 
-func (r *row) consequences() []string {
-	var list []string
-	for _, g := range r.groups {
-		list = append(list, g.consequences...)
-	}
-	return list
-}
-
 // hasSeeds reports whether the row has more than a saved failure.
 func (r *row) hasSeeds() bool {
 	return len(r.seeds) > 0 || slices.ContainsFunc(r.groups, func(g *group) bool { return g.Known })
@@ -348,9 +330,9 @@ func (r *row) hasSeeds() bool {
 func (s *Sorter) summary(r *row) report.Group {
 	lead := r.groups[0]
 	sum := r.counts
-	sum.Known, sum.Mildest, sum.Message = lead.Known, lead.Mildest, lead.Message
+	sum.Known, sum.Mildest, sum.Message, sum.Failure = lead.Known, lead.Mildest, lead.Message, lead.samples[0].Symptom
 	sum.Later = !slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Later })
-	if lead.symptoms[0].Kind == event.Race { // races are added when their run has ended
+	if lead.symptom.Kind == event.Race { // races are added when their run has ended
 		sum.Later = false
 	}
 	sum.Minimized = r.minimized()
@@ -360,15 +342,13 @@ func (s *Sorter) summary(r *row) report.Group {
 	if !sum.Known && !slices.Contains(r.seeds, sum.Mildest) { // the group is split
 		sum.Mildest = r.seeds[0]
 		if x, ok := r.cheapest(); ok {
-			sum.Mildest = x.Seed
-			sum.Message = x.Message
+			sum.Mildest, sum.Message, sum.Failure = x.Seed, x.Message, x.Symptom
 		}
 	}
 	sum.Apart = r.split && len(r.findings) == 0
 	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
 		rep := r.reports[i]
-		lead = s.groupOf(rep.Symptom())
-		sum.Message = rep.Summary()
+		sum.Message, sum.Failure = rep.Summary(), rep.DescribedSymptom()
 		sum.Cause = rep.Diagnosis.Cause
 		sum.Alternatives = r.alternativesTo(sum.Cause)
 		sum.Saved = rep.Saved
@@ -376,17 +356,7 @@ func (s *Sorter) summary(r *row) report.Group {
 			sum.Mildest = rep.Seed
 		}
 	}
-	sum.Failure = lead.symptoms[0].Key
-	for _, g := range r.groups {
-		switch {
-		case g != lead:
-			sum.Others = append(sum.Others, g.Message)
-		case !r.split: // or the group's other messages may be those of the other row
-			sum.Others = append(sum.Others, g.others()...)
-		}
-	}
-	sum.Others = append(sum.Others, r.consequences()...)
-	sum.Others = sum.Others[:min(len(sum.Others), maxOthers)]
+	sum.Others = slices.Concat(s.messagesOf(r).Others(sum.Failure), r.consequences().Others(sum.Failure))
 	return sum
 }
 

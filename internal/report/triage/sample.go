@@ -15,11 +15,11 @@ const (
 
 // A sample has its words, which are compared often.
 type sample struct {
-	report.Sample
-	words string // see [cause.Symptom.Words]
+	*report.Sample
+	words string // see [cause.Symptom.PlainWords]
 }
 
-func compareSamples(a, b sample) int { return report.CompareSamples(&a.Sample, &b.Sample) }
+func compareSamples(a, b sample) int { return report.CompareSamples(a.Sample, b.Sample) }
 
 // isOutdone reports whether selectSamples would leave x out of a list that it has returned.
 func (x sample) isOutdone(list []sample) bool {
@@ -49,10 +49,10 @@ func selectSamples(list []sample) []sample {
 	return list[:min(len(list), maxSamples)]
 }
 
-// A Subject is a group of seeds with about one message, and what their diagnoses have found so far.
+// A Subject is a group of seeds with one symptom, and what their diagnoses have found so far.
 type Subject struct {
 	Samples  []report.Sample // the cheapest first
-	Seeds    int
+	Seeds    uint64
 	Findings []*report.Finding
 	Later    bool // another failure of each seed came first
 	Presumed bool // it probably has the cause of another subject
@@ -63,9 +63,9 @@ func (s *Sorter) Subjects() []Subject {
 	var list []Subject
 	findings := s.findingsByGroup()
 	for _, g := range s.groups {
-		subject := Subject{Seeds: len(g.members), Findings: findings[g.symptoms[0]], Later: g.Later, Presumed: s.presumed(g) != nil}
+		subject := Subject{Seeds: g.Seeds, Findings: findings[g.symptom], Later: g.Later, Presumed: s.presumed(g) != nil}
 		for _, x := range g.samples {
-			subject.Samples = append(subject.Samples, x.Sample)
+			subject.Samples = append(subject.Samples, *x.Sample)
 		}
 		list = append(list, subject)
 	}

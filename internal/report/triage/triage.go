@@ -3,7 +3,6 @@
 package triage
 
 import (
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -14,21 +13,14 @@ type Sorter struct {
 
 	FailedByProfile map[string]uint64 // the number of those seeds
 
-	// Earlier, if set, returns the earlier cause that has a symptom, or nil. Failures are grouped only if
-	// it returns the same for them. It must be set before the first sample.
-	Earlier func(cause.Symptom) *report.Row
-
-	count     *report.Sweep
-	groups    []*group
-	findings  []*report.Finding
-	early     map[check][]numbered // the first failures of each check
-	phrasings map[wording]string   // a cache, while early stays the same
-	grouped   int                  // failures, including known ones
+	count    *report.Sweep
+	groups   []*group
+	findings []*report.Finding
 }
 
 // New returns a sorter without failures. The caller keeps count up to date.
 func New(count *report.Sweep) *Sorter {
-	return &Sorter{count: count, FailedByProfile: map[string]uint64{}, early: map[check][]numbered{}, phrasings: map[wording]string{}}
+	return &Sorter{count: count, FailedByProfile: map[string]uint64{}}
 }
 
 // Findings returns the results of the diagnoses.

@@ -248,7 +248,7 @@ func findingOf(f event.Failure) calls.Finding {
 // has reports whether a list has a finding. The message of a panic may quote any argument.
 func has(list []calls.Finding, f calls.Finding) bool {
 	return slices.ContainsFunc(list, func(old calls.Finding) bool {
-		return old.Place == f.Place && (f.Place != "" || cause.Gist(old.Message) == cause.Gist(f.Message))
+		return old.Place == f.Place && (f.Place != "" || cause.Alike(old.Message, f.Message))
 	})
 }
 

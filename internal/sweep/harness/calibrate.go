@@ -36,7 +36,7 @@ func (se *session) loadCalibration() {
 	// Seeds avoid the calls of a finding, so they get only those that the user has accepted.
 	se.findings = s.Profile.Findings()
 	for _, m := range s.Profile.Methods {
-		m.Findings = slices.DeleteFunc(m.Findings, func(f calls.Finding) bool { return !se.opts.known(f.Message) })
+		m.Findings = slices.DeleteFunc(m.Findings, func(f calls.Finding) bool { return !se.opts.knownMessage(f.Message) })
 	}
 }
 
@@ -65,7 +65,7 @@ func describeFindings(findings []string) string {
 }
 
 func (h *harness) newCalibrator(hasTime func() bool) *calibration.Calibrator {
-	c := &calibration.Calibrator{Setup: h.calls, Run: h.runAlone, IsKnown: h.opts.known, HasTime: hasTime}
+	c := &calibration.Calibrator{Setup: h.calls, Run: h.runAlone, IsKnown: h.opts.knownMessage, HasTime: hasTime}
 	c.Calibrating = true
 	return c
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/planner"
 )
@@ -26,11 +25,10 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 	if d != nil {
 		finding := report.Finding{
 			Run: report.Run{Seed: rep.Seed, Saved: rep.Saved}, Failure: rep.Symptom(), Faults: r.out.Faults.All(),
-			Cause: d.Cause, Size: d.Faults, Decisions: d.Size,
+			Cause: d.Cause, Size: d.Faults, Decisions: d.Size, Reruns: d.Reruns,
 		}
-		ignored := dg.opts.knownOrIn(r.ignore)
 		for _, f := range d.Outcome.SetAside {
-			if f.Matches(ignored) {
+			if f.At <= d.Failure.At {
 				finding.Follows = append(finding.Follows, cause.Of(&f))
 			}
 		}
@@ -83,15 +81,15 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 	dg.sweep.Enter(sweep.Diagnosing)
 	defer dg.sweep.Enter(sweep.Idle)
 	base := dg.request(r.input)
-	if r.out.Faults.Total >= shrink.Few { // a bug that needs no fault would end many attempts
-		base.Ignore += dg.sweep.FaultFree(&r.out.Failures[0])
+	if dg.opts.Tool == nil { // its runs have one failure
+		base.Focus.Symptom = rep.Symptom()
 	}
 	var otherPanic *event.Failure
 	runs := dg.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes
 		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
 			req.Mode, req.Bytes = dg.opts.Mode, nil
-			req.Ignore = base.Ignore
+			req.Focus = base.Focus
 		}
 		o := dg.runner.observe(r.Seed, req)
 		dg.runner.label(r.input, o)

@@ -22,7 +22,7 @@ type input struct {
 	thorough   bool         // see trial.Mode.Thorough
 	again      bool         // it has run before, and has written its files
 	aimed      *trial.Input // has the plan and the scenario of that search, if it was at the file's points
-	ignore     string       // see trial.Mode.Ignore
+	focus      trial.Focus
 	bytes      []byte
 	start      time.Duration         // see trial.Hooks.Vary
 	generation generation.Generation // that a fuzz input needs
@@ -33,13 +33,22 @@ func inputOf(f *saved.Failure) input {
 	return input{Run: report.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
 }
 
+// inputOfSample returns the input for a run whose first failure is that of a sample.
+func inputOfSample(x report.Sample) input {
+	in := input{Run: report.Run{Seed: x.Seed}}
+	if x.Later() {
+		in.focus = trial.Focus{Symptom: x.Symptom, Alone: true}
+	}
+	return in
+}
+
 // request returns what reproduces the run of an input.
 func (se *session) request(in input) trial.Input {
 	if in.file == nil {
 		mode := se.opts.Mode
 		mode.Start = in.start
 		mode.Generation = in.generation
-		mode.Ignore = in.ignore
+		mode.Focus = in.focus
 		return trial.Input{Mode: mode, Bytes: in.bytes}
 	}
 	req := trial.Input{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
@@ -52,7 +61,7 @@ func (se *session) request(in input) trial.Input {
 		req.Generation = in.file.Generation
 	}
 	req.Thorough = in.thorough
-	req.Ignore = in.ignore
+	req.Focus = in.focus
 	if in.aimed != nil {
 		req.Plan = in.aimed.Plan
 		req.Scenario = in.aimed.Scenario
@@ -64,9 +73,9 @@ func (se *session) request(in input) trial.Input {
 	return req
 }
 
-// replacesFile reports whether a run takes the place of the saved failure in whose search it was found,
+// replacesFile reports whether a run may take the place of the saved failure in whose search it was found,
 // perhaps under another name. A file that still applies stays, since the run may have another bug with
-// its message. Under -dst.verify, the user has tried to fix the file's bug.
+// its symptom. Under -dst.verify, the user has tried to fix the file's bug.
 func (se *session) replacesFile(in input) bool {
 	return in.searched && (in.aimed == nil || se.set.Verify)
 }

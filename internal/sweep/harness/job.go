@@ -166,8 +166,8 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 	s.AddFinding(report.Finding{Run: s.Current, Failure: x.Symptom, Faults: x.Families})
 	s.Enter(sweep.Diagnosing)
 	defer s.Enter(sweep.Idle)
-	r := dg.runner.runAgain(input{Run: s.Current, ignore: x.Ignore})
-	if r.out.Failed() && cause.Of(&r.out.Failures[0]).Like(x.Symptom) {
+	r := dg.runner.runAgain(inputOfSample(x))
+	if r.out.Failed() && cause.Of(&r.out.Failures[0]).Same(x.Symptom) {
 		r.checkpoint = job.Checkpoint
 		dg.explain(dg.t, r, dg.reporter.newReport(r), job.Limit)
 		return r.checkpoint
@@ -187,7 +187,7 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 }
 
 // ensureReports adds a report for each row that has none, because its seeds shared the row of another
-// when they failed.
+// when they failed, or had another failure first.
 func (dg *diagnoser) ensureReports() {
 	s := dg.sweep
 	if !dg.sweeping() || s.Crashes >= sweep.MaxCrashes {
@@ -201,7 +201,7 @@ func (dg *diagnoser) ensureReports() {
 		}
 		s.Current = report.Run{Seed: x.Seed}
 		s.Enter(sweep.Diagnosing)
-		if r := dg.runner.runAgain(input{Run: s.Current}); r.out.Failed() {
+		if r := dg.runner.runAgain(inputOfSample(x)); r.out.Failed() {
 			rep := dg.reporter.newReport(r)
 			dg.reporter.writeFiles(dg.t, r, rep)
 			s.AddReport(rep)
@@ -217,7 +217,7 @@ func (dg *diagnoser) noteUndiagnosed() {
 	}
 	open := planner.Wanted(dg.sweep.Subjects(), dg.budget())
 	for _, rep := range dg.sweep.Reports {
-		needed := func(t planner.Task) bool { return rep.Symptom().Like(t.Symptom) }
+		needed := func(t planner.Task) bool { return rep.Symptom().Same(t.Symptom) }
 		if rep.Diagnosis == nil && slices.ContainsFunc(open, needed) {
 			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
 		}

@@ -3,9 +3,8 @@ package harness
 import (
 	"regexp"
 	"slices"
-	"strings"
 
-	"github.com/dstkit/dst/internal/base/secret"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -51,22 +50,20 @@ func (p *Patterns) any(matches func(*regexp.Regexp) bool) bool {
 }
 
 // known implements trial.Request.Known. ExpectFailure takes precedence.
-func (o *Options) known(message string) bool {
+func (o *Options) known(f *event.Failure) bool {
 	if o.Known == nil {
 		return false
 	}
-	shown := secret.Known().Text(message)
-	if o.Expect != nil && (o.Expect.MatchString(message) || o.Expect.MatchString(shown)) {
-		return false
+	shown := *f
+	shown.HideSecrets()
+	matches := func(re *regexp.Regexp) bool {
+		// A user may have copied the pattern from a table.
+		inSummary := func(message string) bool { return re.MatchString(cause.Summary(message)) }
+		return shown.Matches(re.MatchString) || shown.Matches(inSummary) || slices.ContainsFunc(cause.Of(&shown).Labels(), re.MatchString)
 	}
-	forms := slices.Compact([]string{message, shown, cause.Summary(message), cause.Summary(shown)}) // a user may have copied the pattern from a table
-	return o.Known.any(func(re *regexp.Regexp) bool { return slices.ContainsFunc(forms, re.MatchString) })
+	isExpected := o.Expect != nil && shown.Matches(o.Expect.MatchString)
+	return !isExpected && o.Known.any(matches)
 }
 
-// knownOrIn is like known, and also accepts the failures of [trial.Mode.Ignore].
-func (o *Options) knownOrIn(ignore string) func(message string) bool {
-	gists := slices.Collect(strings.Lines(ignore))
-	return func(message string) bool {
-		return o.known(message) || len(gists) > 0 && slices.Contains(gists, cause.Gist(secret.Known().Text(message))+"\n")
-	}
-}
+// knownMessage is like known, for a failure of which only the message is left.
+func (o *Options) knownMessage(message string) bool { return o.known(&event.Failure{Message: message}) }

@@ -83,7 +83,7 @@ func (rn *runner) failForRaces(o *trial.Outcome, races []event.DataRace) {
 	}
 	sweep.TakeOutput() // the failures have the reports
 	for _, race := range races {
-		if f := race.Failure(); rn.opts.known(f.Message) {
+		if f := race.Failure(); rn.opts.known(&f) {
 			o.Notices.Add(notice.KnownInInput.With("the run", "", f.Message))
 		} else {
 			o.Fail(f)

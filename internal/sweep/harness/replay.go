@@ -47,7 +47,7 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 		return conclude(r, report.Applied, "")
 	}
 	// An unrelated known failure says nothing about the saved one.
-	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return describes(f, k) })
+	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return f.Describes(&k) })
 	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
 		return conclude(r, report.Applied, "")
 	}
@@ -69,7 +69,7 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 	}
 	if hit, found := rg.searchPoints(f, rg.pointSearches(r.out, doubt)); found {
 		r = rg.runner.confirm(t, hit)
-		if !describes(f, r.out.Failures[0]) {
+		if !f.Describes(&r.out.Failures[0]) {
 			r.unrelated = true
 			return conclude(r, report.Found, "the run of "+f.Path+" passes, but a search at the points of its faults found this other failure")
 		}
@@ -86,7 +86,7 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 	}
 	in.Seed, in.searched, in.variation = seed, true, 0
 	r = rg.runner.confirm(t, in)
-	if !describes(f, r.out.Failures[0]) {
+	if !f.Describes(&r.out.Failures[0]) {
 		r.unrelated = true
 		rg.console.say(t, text.OneLine(note+". Its subtest fails only because the search found another failure"))
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
@@ -135,7 +135,7 @@ func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit inpu
 		if !o.Failed() {
 			continue
 		}
-		isSaved := describes(f, o.Failures[0])
+		isSaved := f.Describes(&o.Failures[0])
 		if found && !isSaved || rg.needsAvoided(in, o) {
 			continue
 		}
@@ -226,11 +226,12 @@ func (rg *regressions) search(f *saved.Failure) (seed uint64, found bool, extent
 			}
 			start := time.Now()
 			if o := rg.runner.rerun(key.seed, req); o.Failed() {
-				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former, Unfiltered: o.Failures[0].Unfiltered, Displaced: o.Failures[0].Displaced}
+				failure = o.Failures[0]
+				failure.Detail = "" // it may be large
 			}
 			rg.searched[key], rg.searching = failure, rg.searching+time.Since(start)
 		}
-		if ran = i; failure.Message != "" && describes(f, failure) {
+		if ran = i; failure.Message != "" && f.Describes(&failure) {
 			return key.seed, true, ""
 		} else if failure.Message != "" && !found {
 			seed, found = key.seed, true

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -68,7 +66,7 @@ func (rp *reporter) newReport(r *run) *report.Report {
 	if len(rep.Binaries) > 0 {
 		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), r.out.Binaries.Digest()))
 	}
-	if known := r.out.SetAside; len(known) > 0 && r.ignore != "" {
+	if known := r.out.SetAside; len(known) > 0 && r.focus.Alone {
 		rep.Notes = append(rep.Notes, "the seed's own run has another failure first: "+cause.Summary(known[0].Message))
 	} else if len(known) > 0 && known[0].At <= rep.Failures[0].At {
 		rep.Notes = append(rep.Notes, "a known failure came first; if this one follows from it, add a pattern for it too: "+cause.Summary(known[0].Message))
@@ -77,7 +75,7 @@ func (rp *reporter) newReport(r *run) *report.Report {
 		rep.Notes = append(rep.Notes, r.note)
 	}
 	replayed := r.file != nil && !r.searched
-	if replayed && !describes(r.file, rep.Failures[0]) {
+	if replayed && !r.file.Describes(&rep.Failures[0]) {
 		rep.Notes = append(rep.Notes, r.file.Path+" was saved for another failure, or for another wording of this one")
 	}
 	if replayed && changedBinaries(r.file, r.out) != "" {
@@ -94,45 +92,31 @@ func (rp *reporter) newReport(r *run) *report.Report {
 // of no use if another seed has the failure without any.
 func (rp *reporter) suggestSetAside(rep *report.Report) {
 	rep.SetAside = nil
-	if f := rep.Failures[0]; isRace(f) && f.Name != "" {
-		functions := strings.Fields(regexp.QuoteMeta(f.Name))
-		rep.SetAside = []string{rerun.Word("-dst.known=data race: " + strings.Join(functions, " .* ") + ` \(`)}
-	}
-	if !rp.sweeping() || rep.Diagnosis == nil {
+	if !rp.sweeping() {
 		return
 	}
 	if seed, ok := rp.sweep.FaultFreeSeed(rep); ok {
 		rep.NoteFaultFree(seed)
-	} else if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
-		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+c.Avoidable.Narrowest().String()))
+	} else if d := rep.Diagnosis; d != nil && d.Cause != nil && len(d.Cause.Avoidable) > 0 && !d.Cause.Unproven {
+		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+d.Cause.Avoidable.Narrowest().String()))
 	}
-	if pattern := rp.knownPattern(rep); pattern != "" {
+	f := &rep.Failures[0]
+	// Neither an exceeded limit nor a misuse of dst can be known.
+	isInevitable := f.Kind == event.ToolError || f.Kind == event.Divergence || f.Name == "" && (f.Kind == event.Runaway || f.Kind == event.Race)
+	if pattern := rp.sweep.KnownPattern(rep); pattern != "" && !isInevitable {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.known="+pattern))
 	}
-}
-
-// knownPattern returns a value of -dst.known for a report's cause, or "".
-func (rp *reporter) knownPattern(rep *report.Report) string {
-	f := rep.Failures[0]
-	switch {
-	case f.Kind != event.Runaway && cause.Summary(f.Message) != text.FirstLine(f.Message):
-		return report.WholePattern(rp.sweep.Messages(rep))
-	case f.Kind != event.Runaway:
-		return report.KnownPattern(rp.sweep.Messages(rep))
-	case f.Name == "" || len(f.Stack) == 0: // an exceeded limit cannot be known
-		return ""
-	}
-	return regexp.QuoteMeta(f.Stack[0].Func() + " (") // the rest is the same for all loops
 }
 
 // newPanic returns a panic of a rerun that neither the report nor any seed has, or nil. It cannot fail a
 // seed, since the choice of reruns depends on real time.
 func (rp *reporter) newPanic(rerun *trial.Outcome, rep *report.Report) *event.Failure {
-	if !rerun.Failed() {
+	failures := slices.DeleteFunc(slices.Concat(rerun.SetAside, rerun.Failures), func(f event.Failure) bool { return rp.opts.known(&f) })
+	if len(failures) == 0 {
 		return nil
 	}
-	f := rerun.Failures[0]
-	isReported := slices.ContainsFunc(rep.Failures, func(own event.Failure) bool { return own.Key() == f.Key() })
+	f := failures[0]
+	isReported := slices.ContainsFunc(rep.Failures, func(own event.Failure) bool { return cause.Of(&own).Same(cause.Of(&f)) })
 	if f.Grade < event.GradePanic || isReported || !rp.sweep.IsNew(cause.Of(&f)) {
 		return nil
 	}
@@ -141,10 +125,9 @@ func (rp *reporter) newPanic(rerun *trial.Outcome, rep *report.Report) *event.Fa
 
 // noteEarlierFailure adds a note if the minimized run first has a failure that only its diagnosis ignores.
 func (rp *reporter) noteEarlierFailure(r *run, rep *report.Report, minimized *trial.Outcome) {
-	ignored := rp.opts.knownOrIn(r.ignore)
 	for _, f := range minimized.SetAside {
-		if f.At <= minimized.Failures[0].At && !f.Matches(ignored) {
-			rep.Notes = append(rep.Notes, "the minimized run has another failure first, which needs no fault of Chaos: "+cause.Summary(f.Message))
+		if f.At <= minimized.Failures[0].At && !rp.opts.known(&f) && !r.focus.Alone {
+			rep.Notes = append(rep.Notes, "the minimized run has another failure first: "+cause.Summary(f.Message))
 			return
 		}
 	}
@@ -165,8 +148,8 @@ func (rp *reporter) writeFilesWith(t *testing.T, in input, rep *report.Report, f
 		dir, err = t.ArtifactDir(), nil
 	}
 	base := filepath.Join(dir, rp.test.OutputName()+"_"+in.Subtest())
-	if in.ignore != "" && in.file == nil { // an earlier failure of the seed may have its own report
-		base += fmt.Sprint("-", 1+strings.Count(in.ignore, "\n"))
+	if in.focus.Alone && in.file == nil { // another failure of the seed may have its own report
+		base += fmt.Sprintf("-%04x", uint16(sched.Thing(fmt.Sprint(in.focus.Essence())).Key())) //nolint:gosec // a short hash
 	}
 	if err == nil && rep.Diagnosis != nil {
 		rep.Page = base + ".html"

@@ -68,15 +68,15 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 	if req.Reseed != nil {
 		seed = req.Reseed(seed)
 	}
-	if rn.opts.Known != nil || req.Ignore != "" {
-		req.Known = rn.opts.knownOrIn(req.Ignore)
-		log.known = req.Known
+	if rn.opts.Known != nil {
+		req.Known = rn.opts.known
 	}
+	log.known, log.focus = req.Known, req.Focus
 	starting := req.Starting
 	req.Starting = func(r trial.Running) {
 		if log.run != nil { // the world starts again, and its first attempt does not count
 			rn.state.rewind(status{logged: before.logged})
-			log = tap{known: log.known}
+			log = tap{known: log.known, focus: log.focus}
 		}
 		if log.run = r; starting != nil {
 			starting(r)
@@ -109,7 +109,6 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
 	if o.EndKnown(); len(o.Failures) > 0 {
-		noteExit(o)
 		for i := 0; i < len(o.Failures) && rn.opts.Tool == nil; i++ {
 			o.Failures[i].HideSecrets()
 		}
@@ -122,20 +121,6 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		o.Expected, o.Known = o.Known || expected, o.Known && !expected
 	}
 	return o, logged
-}
-
-// noteExit lets an exit that no fault has provoked identify the outages of its run. A host that restarts
-// has no failure of its own, and all its bugs look alike to a client.
-func noteExit(o *trial.Outcome) {
-	if len(o.Exits.Unprovoked) == 0 {
-		return
-	}
-	for i := range o.Failures {
-		if f := &o.Failures[i]; cause.IsOutage(f) {
-			f.AfterExit = o.Exits.Unprovoked[0].LastWords
-			f.ExitStatus = o.Exits.Unprovoked[0].Status
-		}
-	}
 }
 
 // revealPanic makes an unexpected, unrecovered panic the first failure of a run that has failed as
@@ -169,6 +154,12 @@ func (rn *runner) execute(seed uint64, req trial.Request) *run {
 		r.took = time.Since(began)
 		return r.out
 	})
+	if focus := &req.Focus; focus.Kind != "" && !focus.Alone && r.out.Failed() {
+		if focus.Alone = true; focus.Excludes(&r.out.Failures[0]) {
+			rn.state.dropLog(before)
+			return rn.execute(seed, req)
+		}
+	}
 	return r
 }
 

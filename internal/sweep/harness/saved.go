@@ -2,12 +2,14 @@ package harness
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
@@ -27,7 +29,7 @@ type regressions struct {
 	runner    *runner
 	saved     []*saved.Failure                  // by earlier sweeps
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports
-	searched  map[searchRun]event.Failure       // the messages of each run's failure, if any
+	searched  map[searchRun]event.Failure       // the failure of each run, if any
 	searching time.Duration                     // spent on those runs
 }
 
@@ -41,22 +43,17 @@ func (rg *regressions) loadSaved() {
 	}
 }
 
-// describes reports whether a file was saved for a failure, by this release or an earlier one.
-func describes(file *saved.Failure, f event.Failure) bool {
-	return f.Matches(file.Describes) || f.Displaced != nil && f.Displaced.Matches(file.Describes)
-}
-
 // focusOnSaved returns the run of a saved failure in which that failure is the first.
 func (rg *regressions) focusOnSaved(r *run) *run {
 	if r.file == nil {
 		return r
 	}
-	i := slices.IndexFunc(r.out.Failures, func(f event.Failure) bool { return describes(r.file, f) })
+	i := slices.IndexFunc(r.out.Failures, func(f event.Failure) bool { return r.file.Describes(&f) })
 	if i <= 0 {
 		return r
 	}
 	in := r.input
-	in.ignore = report.Ignoring(r.out.Failures[:i])
+	in.focus = trial.Focus{Symptom: cause.Of(&r.out.Failures[i]), Alone: true}
 	if focused := rg.runner.runAgain(in); focused.out.Failed() {
 		return focused
 	}
@@ -74,56 +71,73 @@ func changedBinaries(f *saved.Failure, out *trial.Outcome) string {
 }
 
 // save stores a minimized run as the regression case of a report, in place of those that this sweep has
-// saved for the worse reports of its cause. An earlier sweep's file is replaced only by a smaller run of its seed and failure.
+// saved for the worse reports of its cause. An earlier sweep's file is replaced only by a run that surely has
+// its failure.
 func (rg *regressions) save(r *run, rep *report.Report, d *diagnose.Result, worse []*report.Report) error {
 	rg.sweep.Enter(sweep.Diagnosing)
 	defer rg.sweep.Enter(sweep.Idle)
-	f, size, rate := saved.New(rg.test, r.Seed), math.MaxInt, rg.rate(rep)
-	if r.file != nil {
-		if r.file.IsInline() || !describes(r.file, rep.Failures[0]) {
-			return nil
-		} else if rg.replacesFile(r.input) {
-			return rg.saveAnew(r, rep, d)
-		} else if r.searched {
-			return nil
-		}
-		f, size = r.file, shrink.Size(r.out.Summary().Decisions)
+	if r.file != nil && r.file.IsInline() {
+		return nil
 	}
+	unlock, err := saved.Lock(rg.test)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	failure := &rep.Failures[0]
+	switch {
+	case r.file == nil:
+		return rg.saveSeed(r, rep, d, worse)
+	case r.file.Holds(failure) && !r.searched:
+		return rg.refine(r, rep, d, r.file, shrink.Size(r.out.Summary().Decisions))
+	case r.file.Holds(failure) && rg.replacesFile(r.input):
+		return rg.saveAnew(r, rep, d)
+	case !r.searched && r.file.Describes(failure), slices.ContainsFunc(rg.onDisk(), holding(failure)):
+		return nil
+	}
+	f := saved.New(rg.test, r.Seed)
+	rep.Notes = append(rep.Notes, fmt.Sprintf("it is saved as %s; %s stays, since it may be about another bug", f.Path, r.file.Path))
+	return rg.write(f, r, rep, d)
+}
+
+func holding(failure *event.Failure) func(*saved.Failure) bool {
+	return func(f *saved.Failure) bool { return f.Holds(failure) }
+}
+
+// onDisk returns the test's saved failures as of now.
+func (rg *regressions) onDisk() []*saved.Failure {
+	list, _ := saved.Load(rg.test, func(notice.Notice) {}) // loadSaved has reported any problem
+	return list
+}
+
+// saveSeed is save for the run of a seed.
+func (rg *regressions) saveSeed(r *run, rep *report.Report, d *diagnose.Result, worse []*report.Report) error {
+	failure := &rep.Failures[0]
+	own := slices.AppendSeq(slices.Clone(rg.saved), maps.Values(rg.cases))
+	ofOtherProcesses := slices.DeleteFunc(rg.onDisk(), func(f *saved.Failure) bool {
+		return slices.ContainsFunc(own, func(g *saved.Failure) bool { return g.Path == f.Path })
+	})
+	if slices.ContainsFunc(ofOtherProcesses, holding(failure)) {
+		return nil
+	}
+	f, size := saved.New(rg.test, r.Seed), math.MaxInt
+	var rate saved.Rate
 	for _, old := range rg.saved {
-		if r.file != nil || old.Err != nil || rg.sweep.Crashes > 0 { // it may be what ended the process
+		if old.Err != nil || old.IsInline() || !old.Describes(failure) || rg.sweep.Crashes > 0 { // it may be what ended the process
 			continue
 		}
-		if old.IsInline() || !describes(old, rep.Failures[0]) {
-			continue
-		}
-		o := rg.runner.rerun(old.Seed, rg.request(inputOf(old)))
-		got := o.Summary()
-		if got.Key != rep.Key() || !describes(old, o.Failures[0]) || !rep.Symptom().Like(cause.Of(&o.Failures[0])) {
+		got := rg.runner.rerun(old.Seed, rg.request(inputOf(old))).Summary()
+		if !got.Symptom.Same(rep.Symptom()) {
 			continue
 		}
 		rate.Improve(old.Rate)
-		if old.Seed == r.Seed {
+		if old.Seed == r.Seed && old.Holds(failure) {
 			f, size = old, shrink.Size(got.Decisions)
 		}
 	}
-	commands := rg.commandsOf(inputOf(f))
-	better := d.Size < size && r.file == nil
-	if rg.set.Shrink != setting.Unset { // files under version control are refined only on request
-		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
-	}
-	if better && !f.Shared {
-		f.Rate.Improve(rate)
-		f.Binaries = r.out.Binaries.Essential()
-		if err := f.Replace(d.Plan, d.Scenario, rg.request(r.input).Mode, d.Failure.Message); err != nil {
-			return err
-		}
-		rep.Debug = commands.Debug
-	}
-	rg.cases[rep] = f
-	rep.Case = f.Case()
-	rg.suggestContinuing(rep, commands.Rerun)
-	if r.file == nil && d.Minimized {
-		rep.RerunMinimized = commands.Rerun
+	f.Rate.Improve(rate)
+	if err := rg.refine(r, rep, d, f, size); err != nil {
+		return err
 	}
 	for _, other := range worse {
 		if old := rg.cases[other]; old != nil && old != f && !slices.Contains(rg.saved, old) {
@@ -134,18 +148,46 @@ func (rg *regressions) save(r *run, rep *report.Report, d *diagnose.Result, wors
 	return nil
 }
 
+// refine makes a file the case of a report, and writes the minimized run to it if that is better than its own,
+// which has some size.
+func (rg *regressions) refine(r *run, rep *report.Report, d *diagnose.Result, f *saved.Failure, size int) error {
+	better := d.Size < size && r.file == nil
+	if rg.set.Shrink != setting.Unset { // files under version control are refined only on request
+		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
+	}
+	if better && !f.Shared {
+		f.Rate.Improve(rg.rate(rep))
+		if err := rg.write(f, r, rep, d); err != nil {
+			return err
+		}
+	}
+	rg.cases[rep] = f
+	rep.Case = f.Case()
+	rerun := rg.commandsOf(inputOf(f)).Rerun
+	rg.suggestContinuing(rep, rerun)
+	if r.file == nil && d.Minimized {
+		rep.RerunMinimized = rerun
+	}
+	return nil
+}
+
+func (rg *regressions) write(f *saved.Failure, r *run, rep *report.Report, d *diagnose.Result) error {
+	f.Binaries = r.out.Binaries.Essential()
+	rep.Debug = rg.commandsOf(inputOf(f)).Debug
+	return f.Replace(d.Plan, d.Scenario, rg.request(r.input).Mode, &d.Failure)
+}
+
 // saveAnew replaces a saved failure that no longer applied by the run that a search has found.
 func (rg *regressions) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error {
 	old, f := r.file, saved.New(rg.test, r.Seed)
 	if old.Seed == r.Seed && !old.Shared {
 		f.Path = old.Path
 	}
-	f.Rate, f.Binaries = old.Rate, r.out.Binaries.Essential()
-	if err := f.Replace(d.Plan, d.Scenario, rg.request(r.input).Mode, d.Failure.Message); err != nil {
+	f.Rate = old.Rate
+	if err := rg.write(f, r, rep, d); err != nil {
 		return err
 	}
 	rep.Notes = append(rep.Notes, "it is now saved as "+f.Path)
-	rep.Debug = rg.commandsOf(inputOf(f)).Debug
 	path, replaced := old.Path, f.Path != old.Path && !old.Shared
 	if *old = *f; replaced {
 		return os.Remove(path)
@@ -161,7 +203,7 @@ func (rg *regressions) replaySource(r *run, d *diagnose.Result) []string {
 	}
 	in := d.Brief.Input()
 	f := saved.Failure{Seed: r.Seed}
-	if f.Set(in.Plan, in.Scenario, rg.request(r.input).Mode, d.Failure.Message) != nil {
+	if f.Set(in.Plan, in.Scenario, rg.request(r.input).Mode, &d.Failure) != nil {
 		return nil
 	}
 	return f.Source()

@@ -73,7 +73,7 @@ func (h *harness) nextSeed() {
 func (h *harness) isOldNews(r *sweep.Result) bool {
 	// A run beyond a limit may have to end the sweep.
 	special := func(f event.Failure) bool {
-		isLoop := r.Busy || f.Key().IsSpin()
+		isLoop := r.Busy || f.IsSpin()
 		return !f.Kind.Repeats() || f.Kind == event.Runaway && !isLoop
 	}
 	repeats := !slices.ContainsFunc(r.Run.Failures, special)
@@ -82,7 +82,7 @@ func (h *harness) isOldNews(r *sweep.Result) bool {
 	}
 	first := &r.Run.Failures[0]
 	slow := r.Run.Steps > diagnose.ManySteps && h.sweep.Count.Failed >= maxListed
-	return (slow || first.Key().IsSpin()) && !h.sweep.IsNew(cause.Of(first))
+	return (slow || first.IsSpin()) && !h.sweep.IsNew(cause.Of(first))
 }
 
 // runTest runs an input as the test t and reports the result. Remote is its result in a worker,

@@ -17,8 +17,9 @@ import (
 // does not distinguish from those of t.Log.
 type tap struct {
 	run    trial.Running
-	known  func(message string) bool // or nil
-	held   [][]byte                  // lines that have yet to be printed
+	known  func(*event.Failure) bool // or nil
+	focus  trial.Focus
+	held   [][]byte // lines that have yet to be printed
 	errors []loggedError
 	open   bool // the last error may have more lines
 	count  int  // the errors that are not known
@@ -71,16 +72,21 @@ func (t *tap) note(line []byte, now time.Duration) {
 	}
 	t.errors = append(t.errors, loggedError{message: bytes.Clone(line), at: now, earlier: t.count, stack: stack})
 	t.open = true
-	if t.known == nil || !t.isKnown(string(bytes.TrimSpace(line))) {
+	if !t.mayBeSetAside(&t.errors[len(t.errors)-1]) {
 		t.count++
 		t.errors[len(t.errors)-1].grade = t.run.Failing()
 	}
 }
 
-func (t *tap) isKnown(message string) bool {
+// mayBeSetAside judges an error by its first line.
+func (t *tap) mayBeSetAside(e *loggedError) bool {
+	if t.known == nil && !t.focus.Alone {
+		return false
+	}
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	return t.known(message)
+	f := e.failure()
+	return t.known != nil && t.known(&f) || t.focus.Excludes(&f)
 }
 
 // callsError reports whether a stack is logging the message of a failure.
@@ -105,7 +111,7 @@ func (t *tap) fail(o *trial.Outcome, logged string) {
 	whole := strings.TrimSpace(logged)
 	if len(t.errors) == 0 { // t.Fail
 		o.Fail(event.Failure{Kind: event.FailedCheck, Message: unnamed, Detail: logged, Former: whole})
-	} else if len(t.errors) > 1 && t.known != nil && t.known(whole) {
+	} else if len(t.errors) > 1 && t.known != nil && t.known(&event.Failure{Message: whole}) {
 		whole = ""
 	}
 	if t.subtests { // earlier releases had this message for their failures
@@ -121,7 +127,7 @@ func (t *tap) fail(o *trial.Outcome, logged string) {
 
 func (e loggedError) failure() event.Failure {
 	place, rest, _ := strings.Cut(string(e.message), ": ")
-	f := event.Failure{Kind: event.FailedCheck, At: e.at, Message: strings.TrimSpace(string(e.message)), Name: event.Topic(rest)}
+	f := event.Failure{Kind: event.FailedCheck, At: e.at, Message: strings.TrimSpace(string(e.message)), Text: strings.TrimRight(rest, " \n")}
 	f.Grade = e.grade
 	for _, frame := range slices.Backward(event.ProgramStack(e.stack)) {
 		if frame.String() == path.Base(place) { // package testing has skipped the helpers

@@ -23,7 +23,7 @@ type comparison struct {
 // comparisonOf returns the note for a failure, or "" if none of its seeds has been compared.
 func (se *session) comparisonOf(symptom cause.Symptom) string {
 	for _, c := range se.comparisons {
-		if c.symptom.Like(symptom) {
+		if c.symptom.Same(symptom) {
 			return c.note
 		}
 	}
@@ -49,7 +49,7 @@ func (dg *diagnoser) compareOnce(in input, symptom cause.Symptom) {
 	note := fmt.Sprintf("seed %d does not repeat: %s", in.Seed, dg.runner.compareRuns(in.Seed, dg.request(in)))
 	dg.comparisons = append(dg.comparisons, comparison{symptom: symptom, note: note})
 	for _, rep := range dg.sweep.Reports {
-		if rep.Symptom().Like(symptom) {
+		if rep.Symptom().Same(symptom) {
 			dg.addComparison(rep)
 			dg.sweep.AddReport(rep)
 		}
@@ -69,7 +69,7 @@ func (r *run) repeats(remote *sweep.Result) bool {
 	}
 	theirs, ours := &remote.Run.Failures[there], &r.out.Failures[here]
 	mayBeNearLimit := theirs.Kind == event.Runaway || ours.Kind == event.Runaway
-	return mayBeNearLimit || cause.Of(theirs).Like(cause.Of(ours))
+	return mayBeNearLimit || cause.Of(theirs).Same(cause.Of(ours))
 }
 
 // endUnrepeated records and reports the failure of a worker's run, which the local run of its seed

@@ -85,11 +85,11 @@ func nextSeed(row triage.Subject) (Task, bool) {
 		return !slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Faults.Broad() == x.Families.Broad() })
 	}
 	i := max(slices.IndexFunc(samples, dissimilar), 0)
-	return Task{Sample: samples[i], Reason: Confirm}, !enough && row.Seeds >= seedsPerAttempt*len(findings)
+	return Task{Sample: samples[i], Reason: Confirm}, !enough && row.Seeds >= seedsPerAttempt*uint64(len(findings))
 }
 
 func explains(f *report.Finding, x report.Sample) bool {
-	return f.Explains(x.Families, x.Symptom.Wording)
+	return f.Explains(&x)
 }
 
 func matches(f *report.Finding, x report.Sample) bool { return f.Matches(x.Families) }

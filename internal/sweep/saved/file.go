@@ -2,6 +2,7 @@ package saved
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,8 +13,8 @@ import (
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
@@ -27,9 +28,10 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 12
+//	dst saved failure 15
 //	# under 12 of 500 seeds
 //	# the message of the failure
+//	failure {"kind":"panic","function":"shop.Begin"}
 //	a line for each step of a point.Scenario
 //	chaos 2
 //	the lines of a sched.Plan
@@ -48,10 +50,11 @@ import (
 // and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 to 12, the
 // version is also the [generation.Generation] of the run. Version 13 adds "draw" lines to plans, and a
 // line "generation" for one before 12. Version 14 adds the line "listed calls", and a "call" line for each
-// call of a generated workload. A run is written as the oldest version from 4 on that can hold it.
-// Any line may be or end with a comment.
+// call of a generated workload. Version 15 adds the line "failure", with a [cause.Symptom]. A file without
+// one is written as the oldest version from 4 on that can hold it. Any line may be or end with a comment.
 const (
-	version         = 14
+	version         = 15
+	callsVersion    = 14
 	inputsVersion   = 13
 	quirksVersion   = 12
 	realVersion     = 9
@@ -62,6 +65,7 @@ const (
 	plainVersion    = 4
 	headerLine      = "dst saved failure %d"
 	rateLine        = "# under %d of %d seeds"
+	failurePrefix   = "failure "
 	schedulePrefix  = "schedule "
 	profilePrefix   = "profile "
 	avoidLine       = "avoid %q"
@@ -86,6 +90,7 @@ type Failure struct {
 	Seed       uint64
 	Version    int
 	Rate       Rate
+	Symptom    cause.Symptom      // zero before version 15
 	trial.Mode                    // that the run was made to use
 	Plan       *sched.Plan        // with a decision for each step
 	Scenario   *point.Scenario    // or nil
@@ -174,6 +179,11 @@ func (s *Failure) parse(content string) error {
 			}
 			s.Rate, kept = r, ""
 		case line == "":
+		case strings.HasPrefix(line, failurePrefix):
+			if err := json.Unmarshal([]byte(strings.TrimPrefix(line, failurePrefix)), &s.Symptom); err != nil {
+				return fmt.Errorf("line %d: expected the JSON object that dst has written, found %q; restore the line, or remove it", i+1, line)
+			}
+			kept = whole
 		case strings.HasPrefix(line, schedulePrefix):
 			s.Schedule = strings.TrimSpace(strings.TrimPrefix(line, schedulePrefix))
 			if err := sched.CheckStrategy(s.Schedule); err != nil {
@@ -264,22 +274,6 @@ func (s *Failure) parse(content string) error {
 // scans reports whether a call of fmt.Sscanf matched.
 func scans(_ int, err error) bool { return err == nil }
 
-// Describes reports whether the file was saved for a failure with about this message. While an
-// unrelated bug fails its run, minimizing that run would discard what the file is meant to test.
-func (s *Failure) Describes(message string) bool {
-	hide := secret.Known().Text
-	forms := []string{cause.Summary(message), text.FirstLine(message)} // earlier releases wrote the second
-	for line := range strings.Lines(s.body) {                          // the user's comments may precede the message
-		isSame := func(form string) bool {
-			return cause.Compare(cause.Cause{Message: hide(line)}, cause.Cause{Message: hide(comment(form))}, cause.Text) == cause.Same
-		}
-		if line[0] == '#' && slices.ContainsFunc(forms, isSame) {
-			return true
-		}
-	}
-	return false
-}
-
 func comment(line string) string { return "# " + text.OneLine(line) + "\n" }
 
 func (s *Failure) currentVersion() int {
@@ -287,8 +281,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case trial.ScriptOf(s.Plan) != nil:
+	case s.Symptom.Kind != "":
 		return version
+	case trial.ScriptOf(s.Plan) != nil:
+		return callsVersion
 	case len(trial.InputsOf(s.Plan)) > 0:
 		return inputsVersion
 	case s.Generation == generation.Current:
@@ -349,21 +345,23 @@ func (s *Failure) text() string {
 }
 
 // Replace stores another run in the file.
-func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, message string) error {
-	if err := s.Set(plan, scenario, mode, message); err != nil {
+func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, f *event.Failure) error {
+	if err := s.Set(plan, scenario, mode, f); err != nil {
 		return err
 	}
 	return s.Write()
 }
 
 // Set is like Replace, but leaves the file as it is.
-func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, message string) error {
-	mode.Ignore = "" // the file fails in any case
+func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, f *event.Failure) error {
+	mode.Focus = trial.Focus{} // the file fails in any case
 	lines, err := (*point.Scenario)(nil).Plan(*plan).MarshalText()
 	if err != nil {
 		return err
 	}
-	s.Plan, s.Scenario, s.Mode, s.body = plan, scenario, mode, comment(cause.Summary(message))
+	s.Plan, s.Scenario, s.Mode, s.Symptom = plan, scenario, mode, cause.Of(f).Essence()
+	symptom, _ := json.Marshal(s.Symptom) // plain data
+	s.body = comment(cause.Summary(f.Message)) + failurePrefix + string(symptom) + "\n"
 	if s.Version = s.currentVersion(); scenario != nil {
 		for _, step := range scenario.Steps {
 			s.body += step.String() + "\n"

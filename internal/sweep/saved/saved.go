@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/rerun"
@@ -62,6 +63,15 @@ func Load(t artifact.Test, warn func(notice.Notice)) (list []*Failure, failed er
 		}
 	}
 	return list, failed
+}
+
+// Lock keeps other processes from saving a failure of the test, until unlock is called.
+func Lock(t artifact.Test) (unlock func(), err error) {
+	dir := dirs(t)[0]
+	if err := os.MkdirAll(dir, 0o777); err != nil { //nolint:gosec // as for any file of the checkout
+		return nil, err
+	}
+	return cache.Lock(dir)
 }
 
 // New returns a failure with an unused path. It has yet to be written.
