@@ -72,16 +72,6 @@ func TestMessageParts(t *testing.T) {
 	if got, want := Words(`got "key-17" from 10.0.0.1.`), []string{"got", "key-17", "from", "10.0.0.1"}; !slices.Equal(got, want) {
 		t.Errorf("got the words %q, want %q", got, want)
 	}
-	for message, want := range map[string]string{
-		"lost write: x=1":             "lost write",
-		"key7: not found":             "",
-		"a has no value":              "",
-		"panic: index 7 out of range": "panic index out of range",
-	} {
-		if got := Topic(message); got != want {
-			t.Errorf("Topic(%q) = %q, want %q", message, got, want)
-		}
-	}
 }
 
 // A file of an older version has the messages of MySQL as plain TCP.

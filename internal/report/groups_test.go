@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 )
 
 // Scripted faults are not counted, so the table must not deny them.
@@ -54,7 +55,7 @@ func TestTableCutsOnlyAtEnd(t *testing.T) {
 
 func TestTableShowsPlaceOfPanic(t *testing.T) {
 	place := event.Frame{Function: "example.com/store.(*Log).Append", File: "log.go", Line: 7}
-	g := Group{Message: "host a panicked: nil map", Seeds: 1, Failure: event.Key{Kind: event.Panic, Place: place}}
+	g := Group{Message: "host a panicked: nil map", Seeds: 1, Failure: cause.Of(&event.Failure{Kind: event.Panic, Place: place})}
 	if got := Table([]Group{g}, Group{}); !strings.Contains(got, "in  store.(*Log).Append  log.go:7\n") {
 		t.Errorf("got\n%s", got)
 	}

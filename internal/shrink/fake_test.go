@@ -139,7 +139,9 @@ func (f *fake) summarize(in trial.Input) trial.Summary {
 	if f.message != nil {
 		failure.Message = f.message(words)
 	}
-	return trial.Summary{Key: failure.Key(), Message: failure.Message, Decisions: made, Taken: taken}
+	summary := failedWith(failure.Message)
+	summary.Decisions, summary.Taken = made, taken
+	return summary
 }
 
 // follow returns the decisions and the steps of an input's run, and its words.

@@ -1,11 +1,13 @@
 package shrink
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -102,17 +104,18 @@ func TestAbandonedRerunsCountLess(t *testing.T) {
 
 func TestSpinAtAnotherLineIsTheSameFailure(t *testing.T) {
 	at := func(name string, line int) trial.Summary {
-		return trial.Summary{Key: event.Key{Kind: event.Runaway, Name: name, Place: event.Frame{Line: line}}}
+		f := event.Failure{Kind: event.Runaway, Name: name, Place: event.Frame{Function: fmt.Sprint("m.f", line)}}
+		return trial.Summary{Symptom: cause.Of(&f), Spin: f.IsSpin()}
 	}
 	spin := New(Options{Target: at(event.Spin, 1)})
-	if !spin.Fails(at(event.Spin, 2)) || spin.Fails(at("livelock", 1)) {
-		t.Error("expected a spin to match any other spin, and nothing else")
+	if !spin.Fails(at(event.Spin, 2)) || spin.Fails(at("livelock", 2)) {
+		t.Error("expected a spin to match any other spin, but no livelock elsewhere")
 	}
 }
 
 func TestLivelockAtAnotherLineOfItsLoop(t *testing.T) {
 	at := func(lines ...int) trial.Summary {
-		r := trial.Summary{Key: event.Key{Kind: event.Runaway, Name: "livelock", Place: event.Frame{Line: lines[0]}}}
+		r := trial.Summary{Symptom: cause.Of(&event.Failure{Kind: event.Runaway, Name: "livelock", Place: event.Frame{Function: fmt.Sprint("m.f", lines[0])}})}
 		for _, line := range lines {
 			r.Loop = append(r.Loop, event.Frame{Line: line})
 		}

@@ -9,11 +9,16 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
-var failed = event.Key{Kind: event.FailedCheck}
+// failedWith returns the summary of a run in which a check without a name has failed.
+func failedWith(message string) trial.Summary {
+	f := event.Failure{Kind: event.FailedCheck, Message: message}
+	return trial.Summary{Symptom: cause.Of(&f), Kind: f.Kind, Message: message}
+}
 
 // minimize minimizes a run with the first n decisions of a fake.
 func minimize(f *fake, n int) *Search {
@@ -62,17 +67,18 @@ func TestIgnoresFaultsAfterTheFailure(t *testing.T) {
 }
 
 func TestAnotherErrorIsAnotherFailure(t *testing.T) {
-	summary := func(message string) trial.Summary { return trial.Summary{Key: failed, Message: message} }
-	s := New(Options{Target: summary("get key7 from a: checksum mismatch")})
-	if !s.Fails(summary("get key12 from b: checksum mismatch")) || s.Fails(summary("get key7 from a: connection refused")) {
+	s := New(Options{Target: failedWith("get key7 from a: checksum mismatch")})
+	if !s.Fails(failedWith("get key12 from b: checksum mismatch")) || s.Fails(failedWith("get key7 from a: connection refused")) {
 		t.Error("want values to be ignored, and errors to be told apart")
 	}
 }
 
-func TestCountIsValue(t *testing.T) {
-	s := New(Options{Target: trial.Summary{Key: failed, Message: "v5 is not present (6 are missing in all)"}})
-	if !s.Fails(trial.Summary{Key: failed, Message: "v2 is not present"}) {
-		t.Error("the loss of one value counts as another failure than that of several")
+func TestConsequenceOfAnotherBugIsNotTheFailure(t *testing.T) {
+	own := failedWith("get: connection refused")
+	afterPanic := own
+	afterPanic.Follows = true
+	if New(Options{Target: own}).Fails(afterPanic) || !New(Options{Target: afterPanic}).Fails(afterPanic) {
+		t.Error("want a consequence to count only if the target is one too")
 	}
 }
 

@@ -35,7 +35,7 @@ var (
 	expired = event.Failure{Kind: event.TimedOut, Name: "goal", Message: "expired", At: time.Minute, Waited: time.Second}
 	leak    = event.Failure{Kind: event.Leak, Message: "leak", At: time.Minute, Goroutine: 1}
 	badStop = event.Failure{Kind: event.EarlyExit, Message: "stop", Host: "a"}
-	failing = event.Failure{Kind: event.TimedOut, Message: "failing", Check: "failing", At: time.Minute}
+	failing = event.Failure{Kind: event.TimedOut, Message: "failing", At: time.Minute}
 
 	conflict = recovery.ErrorOf("put", "conflict")
 	lasting  = &trial.LastingError{Symptom: recovery.Symptom{Error: conflict}, Failure: failing}
@@ -125,8 +125,8 @@ var examples = []example{{
 }, {
 	appeal: "usual error", name: "also without faults",
 	run:     checked(trial.CheckFacts{Lasting: lasting}, failing),
-	control: always(checked(trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: true}})),
-	want:    under(trial.Terms{Usual: recovery.Errors{conflict: true}}),
+	control: always(checked(trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: 1}})),
+	want:    under(trial.Terms{Usual: recovery.Errors{conflict: 1}}),
 }, {
 	appeal: "usual error", name: "only after a fault",
 	run: checked(trial.CheckFacts{Lasting: lasting}, failing), control: always(checked(trial.CheckFacts{Complete: true})),
@@ -223,7 +223,7 @@ type usualErrors struct {
 
 func (*usualErrors) run(seed uint64, r trial.Request) *trial.Outcome {
 	o := &trial.Outcome{World: sched.New(seed)}
-	if !r.Terms.Usual[conflict] {
+	if r.Terms.Usual[conflict] == 0 {
 		o.Failures = []event.Failure{failing}
 		o.Checks.Lasting = lasting
 	}
@@ -233,7 +233,7 @@ func (*usualErrors) run(seed uint64, r trial.Request) *trial.Outcome {
 func (l *usualErrors) control(seed uint64, r trial.Request) *trial.Outcome {
 	l.controls = append(l.controls, r.Input)
 	o := &trial.Outcome{World: sched.New(seed), Abandoned: l.abandon}
-	o.Checks = trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: true}}
+	o.Checks = trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: 1}}
 	return o
 }
 

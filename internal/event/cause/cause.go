@@ -6,6 +6,7 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,7 +56,7 @@ func (s Symptom) PlainWords() string {
 // Fingerprint returns a text for the tools that can only test causes for equality. It has no line, and the
 // same faults for those that can stand in for each other. Requires may be nil.
 func (c Cause) Fingerprint() string {
-	parts := []string{string(c.Kind), c.Function, c.Subject}
+	parts := []string{string(c.Kind), cmp.Or(c.Function, c.Place.File), c.Subject}
 	if !c.isIdentified() {
 		parts = append(parts, c.PlainWords())
 	}

@@ -99,10 +99,8 @@ func findingOf(r *report.Report, root sarif.Root) *Finding {
 	first := r.Failures[0]
 	f := &Finding{
 		Cause: text.Printable(r.Summary()), Tests: []*Occurrence{{Report: *r, Failed: max(len(r.Seeds), 1)}},
-		Site:     r.Test + " " + cause.Cause{Symptom: r.Symptom()}.Fingerprint(),
 		Artifact: root.Artifact(filepath.Join(string(root), "go.mod")), Line: 1,
 	}
-	f.ID = r.Package + ": " + f.Site
 	for _, frame := range append([]event.Frame{first.Place}, first.Stack...) {
 		if a := root.Artifact(frame.File); a.Base != "" {
 			f.Artifact, f.Line = a, frame.Line

@@ -26,7 +26,10 @@ func (r *Run) SARIF(w io.Writer) error {
 			for _, o := range f.Tests {
 				message += "\n" + o.Summary()
 			}
-			fingerprints := map[string]string{"cause/v1": f.ID}
+			fingerprints := map[string]string{}
+			if f.ID != "" {
+				fingerprints["cause/v1"] = f.ID
+			}
 			if f.Site != "" { // the JSON of older hunts lacks it
 				fingerprints["cause/v2"] = f.Tests[0].Package + " " + f.Site
 			}

@@ -100,20 +100,25 @@ func (m match) hasFaults() bool {
 	return old.Unproven || old.FitsFaults(m.row.Families)
 }
 
-// withoutSecondLines lets each earlier statement account for only one line, so that it cannot hide a new bug at
+// withoutSecondLines pairs each earlier statement with only one of today's, so that it cannot hide a new bug at
 // a similar one in its function.
 func withoutSecondLines(matches []match) []match {
 	type statement struct {
-		old   *report.Row
+		row   *report.Row
 		check cause.Symptom
 	}
-	claims := map[statement]cause.Symptom{}
+	partners := map[statement]cause.Symptom{}
 	return slices.DeleteFunc(matches, func(m match) bool {
-		old := statement{m.old, m.oldCheck.Check()}
-		if _, isClaimed := claims[old]; !isClaimed {
-			claims[old] = m.check.Check()
+		now, old := statement{m.row, m.check.Check()}, statement{m.old, m.oldCheck.Check()}
+		isTaken := func(s, by statement) bool {
+			partner, ok := partners[s]
+			return ok && partner != by.check
 		}
-		return claims[old] != m.check.Check()
+		if isTaken(now, old) || isTaken(old, now) {
+			return true
+		}
+		partners[now], partners[old] = old.check, now.check
+		return false
 	})
 }
 

@@ -22,7 +22,7 @@ func row(line int, messages ...string) *report.Row {
 	r := &report.Row{TestID: testX, Group: report.Group{Seeds: 10}, Families: point.Crashes}
 	for _, message := range messages {
 		f := failure(line, message)
-		r.Checks = append(r.Checks, cause.Of(&f))
+		r.Checks = append(r.Checks, cause.ExampleOf(&f))
 	}
 	return r
 }
@@ -71,7 +71,10 @@ func TestNewAndOngoing(t *testing.T) {
 		earlier, now rows
 		want         trends
 	}{
-		"a moved check":               {rows{row(10, lost)}, rows{row(40, "write 2 was lost")}, trends{report.Ongoing}},
+		"a moved check":               {rows{row(10, lost, "write 3 was lost")}, rows{row(40, "write 2 was lost")}, trends{report.Ongoing}},
+		"another status":              {rows{row(10, "status 404")}, rows{row(10, "status 500")}, trends{report.New}},
+		"a further status":            {rows{row(10, "status 404")}, rows{row(10, "status 404", "status 500")}, trends{report.New}},
+		"one status less":             {rows{row(10, "status 404", "status 500")}, rows{row(10, "status 500")}, trends{report.Ongoing}},
 		"another message":             {rows{row(10, lost)}, rows{row(10, "the replicas disagree")}, trends{report.New}},
 		"another key":                 {rows{row(10, "ann is absent", "bob is absent", "joe is absent")}, rows{row(40, "eve is absent")}, trends{report.Ongoing}},
 		"another word":                {rows{row(10, "the thumbnail is absent")}, rows{row(10, "the payment is absent")}, trends{report.New}},
@@ -177,9 +180,9 @@ func TestGoneNeedsSeedsWithItsFaults(t *testing.T) {
 func TestKeysOfARareBugAreLearned(t *testing.T) {
 	o := new(report.Overview)
 	for i, name := range []string{"ann", "bob", "eve", "joe", "max"} {
-		r := row(10, name+" is absent"+strings.Repeat(" (2 are missing in all)", i%2))
+		r := row(10, name+" is absent")
 		r.Seeds = 1
-		if o = night(t, o, 1, 1000, r); r.IsNew() != (i < 3) {
+		if o = night(t, o, 1, 1000, r); r.IsNew() != (i < 2) {
 			t.Fatalf("%s: got\n%s", name, o.Text())
 		}
 	}
@@ -219,11 +222,9 @@ func TestSavedFailureThatFailsAgainIsNew(t *testing.T) {
 }
 
 func TestOngoingCauseThatHasChanged(t *testing.T) {
-	further := row(10, "lost")
-	further.Checks = append(further.Checks, row(20, "money has vanished").Checks...)
 	followed := row(10, "lost")
-	followed.Consequences = []string{"billing hangs"}
-	for want, r := range map[string]*report.Row{"was at line 10": row(11, "lost"), "had fewer messages": further, "fewer messages": followed} {
+	followed.Consequences = []cause.Example{{Message: "billing hangs"}}
+	for want, r := range map[string]*report.Row{"was at line 10": row(11, "lost"), "had fewer messages": followed} {
 		o := night(t, night(t, nil, 1, 1000, row(10, "lost")), 1001, 1000, r)
 		if len(o.Notices) != 1 || !strings.Contains(o.Notices[0].Message, want) {
 			t.Errorf("want a notice with %q, got %v", want, o.Notices)

@@ -31,7 +31,7 @@ type shard struct {
 
 func failure(line int, message string) event.Failure {
 	place := event.Frame{Function: "m.TestX.func1", File: "/src/x_test.go", Line: line}
-	return event.Failure{Kind: event.FailedCheck, Place: place, Message: fmt.Sprintf("%v: %s", place, message)}
+	return event.Failure{Kind: event.FailedCheck, Place: place, Text: message, Message: fmt.Sprintf("%v: %s", place, message)}
 }
 
 // usualResult has two failures among ten seeds, and a notice for each seed.

@@ -23,6 +23,9 @@ func (s *Sorter) messagesOf(r *row) *cause.Messages {
 		if rep.Saved != "" || !r.hasSeeds() {
 			m.Add(cause.Example{Symptom: rep.Symptom(), Message: cause.Summary(rep.Failures[0].Message)})
 		}
+		if minimized := rep.DescribedSymptom(); minimized != rep.Symptom() { // its saved failure will have those words
+			m.Add(cause.Example{Symptom: minimized})
+		}
 	}
 	for _, f := range s.findings {
 		if slices.ContainsFunc(r.reports, f.IsAbout) || slices.Contains(r.findings, f) {

@@ -36,7 +36,7 @@ func (s sweep) next() planner.Job {
 func end(s sweep, r report.Seed, faults trial.Faults) {
 	s.count.Add(r.Verdict)
 	for _, x := range r.Samples(faults, 0) {
-		s.AddSample(*x)
+		s.AddSample(x)
 	}
 }
 
@@ -132,7 +132,7 @@ func TestCommonErrorJoinsOnlySpecificCauses(t *testing.T) {
 	} {
 		s := newSweep()
 		for i, check := range []string{"get", "put"} {
-			f := event.Failure{Kind: event.FailedCheck, Check: check, Message: check + ": " + c.lastError}
+			f := event.Failure{Kind: event.FailedCheck, Name: check, Text: check + ": " + c.lastError}
 			end(s, report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{f}}, trial.Faults{Families: point.Crashes})
 			diagnoseNext(s, &cause.Requirements{Faults: c.faults, Error: cause.LastError(&f), Inputs: c.inputs[i]}, 1)
 		}
@@ -146,7 +146,7 @@ func TestConsequenceOfPanicHasNoRow(t *testing.T) {
 	panics := event.Failure{Kind: event.Panic, Host: "server", Name: "nil map", Message: "host server panicked: nil map"}
 	recovered := panics
 	recovered.Recovered = true
-	refused := event.Failure{Kind: event.FailedCheck, Message: "get: connect: connection refused"}
+	refused := event.Failure{Kind: event.FailedCheck, Text: "get: connect: connection refused", Message: "get: connect: connection refused"}
 	timeout := event.Failure{Kind: event.TimedOut, Message: `"it serves" still false after 1m0s`}
 	for name, c := range map[string]struct {
 		first, later event.Failure
@@ -244,7 +244,7 @@ func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
 		{"restore: the log has no header", point.Crashes},
 	} {
 		name, _, _ := strings.Cut(x.message, ":")
-		failure := event.Failure{Kind: event.FailedCheck, Check: name, Message: x.message}
+		failure := event.Failure{Kind: event.FailedCheck, Name: name, Text: x.message, Message: x.message}
 		end(s, report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{failure}}, trial.Faults{Total: 1, Families: x.faults})
 	}
 	diagnoseNext(s, &cause.Requirements{Faults: crash.Faults, Line: "log.go:1", Error: "the log has no header"}, 1)
@@ -290,10 +290,10 @@ func TestConsequenceFollowsSeedWithoutTheRequiredFault(t *testing.T) {
 	}
 }
 
-func TestEndOfPeerAndResetAreOneCauseOfALeak(t *testing.T) {
-	for kind, want := range map[event.FailureKind]int{event.Leak: 2, event.FailedCheck: 3} {
+func TestFaultsDoNotSplitALeak(t *testing.T) {
+	for kind, want := range map[event.FailureKind]int{event.Leak: 1, event.FailedCheck: 3} {
 		s := newSweep()
-		failures := []event.Failure{{Kind: kind, Name: "dial", Message: "a connection is open"}}
+		failures := []event.Failure{{Kind: kind, Place: event.Frame{Function: "m.dial"}, Name: "connection", Message: "a connection is open"}}
 		for i, family := range []point.Family{point.Crashes, point.Connections, point.DiskErrors} {
 			seed := report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: failures}
 			end(s, seed, trial.Faults{Total: 1, Families: family})
@@ -315,8 +315,7 @@ func TestDamageAtOneLineSharesRow(t *testing.T) {
 	}{
 		{"log.go:1", unreadable, 1},
 		{"index.go:2", unreadable, 2},
-		{"log.go:1", "cannot open an empty index", 2},
-		{"log.go:1", "", 2},
+		{"log.go:1", "cannot open an empty index", 1},
 	} {
 		s := withOneMessage(point.DiskErrors, point.LostData)
 		diagnoseNext(s, &cause.Requirements{Faults: point.Needs{{Family: point.DiskErrors}}, Line: "log.go:1", Error: unreadable}, 1)

@@ -17,10 +17,10 @@ import (
 
 // subject returns a row with a seed of one second for each number of faults.
 func subject(name string, faults ...int) triage.Subject {
-	row := triage.Subject{Seeds: len(faults)}
+	row := triage.Subject{Seeds: uint64(len(faults))}
 	for i, n := range faults {
 		row.Samples = append(row.Samples, report.Sample{
-			Seed: uint64(i + 1), Symptom: cause.Symptom{Key: event.Key{Kind: event.FailedCheck, Name: name}}, Message: name,
+			Seed: uint64(i + 1), Symptom: cause.Symptom{Identity: event.Identity{Kind: event.FailedCheck, Subject: name}}, Message: name,
 			Verdict: report.Failed, Steps: 1000, Took: time.Second, Faults: n, Families: point.Crashes,
 		})
 	}

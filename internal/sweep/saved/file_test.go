@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/generation"
+	"github.com/dstkit/dst/internal/event"
 )
 
 func TestCommentsOnAnyLine(t *testing.T) {
@@ -35,7 +36,7 @@ func TestCommentsOnAnyLine(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range []*Failure{got, read(path, 1)} {
-			if want.body = f.body; !reflect.DeepEqual(f, want) || !f.Describes(message) || !strings.Contains(f.body, note) {
+			if want.body = f.body; !reflect.DeepEqual(f, want) || !f.Describes(&event.Failure{Message: message}) || !strings.Contains(f.body, note) {
 				t.Errorf("%q: got %+v, want %+v with the message and the comment", edited, f, want)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 )
 
@@ -27,7 +28,7 @@ func TestReleasedFailuresAreReadWhole(t *testing.T) {
 				t.Fatalf("%s: %v", path, f.Err)
 			}
 			f.Path = filepath.Join(t.TempDir(), "1")
-			if err := f.Replace(f.Plan, f.Scenario, f.Mode, "message"); err != nil {
+			if err := f.Replace(f.Plan, f.Scenario, f.Mode, &event.Failure{Message: "message"}); err != nil {
 				t.Fatal(err)
 			}
 			written := contentLines(t, f.Path)
