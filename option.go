@@ -140,7 +140,8 @@ func ExpectFailure(pattern string) Option {
 // failure of the seed does, even if it follows from the known one. The test is skipped if no seed
 // passes or fails.
 //
-// The pattern is matched against the message of each failure. The option may be repeated, and
+// The pattern is matched against the message of each failure, and against its function followed by the
+// program's own words, as in "store.(*DB).load: corrupt index". The option may be repeated, and
 // -dst.known adds a pattern. KnownFailure panics if pattern does not compile or matches every message.
 func KnownFailure(pattern string) Option {
 	re, err := setting.KnownPattern(pattern)

@@ -143,9 +143,8 @@ func (m *Messages) pattern(others []Example) string {
 		places = append(places, regexp.QuoteMeta(x.Place.String()))
 	}
 	for _, line := range []string{"", anyOf(places)} {
-		start := "^" + labelPrefix(regexp.QuoteMeta(m.Examples[0].Function), line)
 		for _, words := range m.wordPatterns() {
-			re, err := regexp.Compile(start + words + further + "$")
+			re, err := regexp.Compile("^" + label(regexp.QuoteMeta(m.Examples[0].Function), line, words+further) + "$")
 			matches := func(x Example) bool { return slices.ContainsFunc(x.Labels(), re.MatchString) }
 			misses := func(x Example) bool { return !matches(x) }
 			if err == nil && !slices.ContainsFunc(m.Examples, misses) && !slices.ContainsFunc(others, matches) {

@@ -86,9 +86,10 @@ func (s Symptom) words() string { return cmp.Or(s.Wording, s.Text) }
 // Labels returns the texts that the patterns of [Pattern] are for: the function, perhaps its line, and the words.
 func (s Symptom) Labels() []string {
 	words := strings.TrimSuffix(s.Text+"; "+s.More, "; ")
-	return []string{labelPrefix(s.Function, "") + words, labelPrefix(s.Function, s.Place.String()) + words}
+	return []string{label(s.Function, "", words), label(s.Function, s.Place.String(), words)}
 }
 
-func labelPrefix(function, line string) string {
-	return strings.TrimPrefix(strings.TrimSpace(function+" "+line)+": ", ": ")
+// label joins the parts of a label, or of a pattern for one. Each may be empty.
+func label(function, line, words string) string {
+	return strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(function+" "+line)+": "+words, ": "))
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/report/merge"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files; released fields and fingerprints must stay")
+var update = flag.Bool("update", false, "rewrite the golden files; released fields must stay")
 
 // Release 6924ad32 wrote these results for a module in /m. Its tests pass, are skipped, have a known
 // failure, a message of two lines, one message for two faults, and fail outside a sweep.

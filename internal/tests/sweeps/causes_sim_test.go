@@ -348,7 +348,7 @@ func TestBugWithoutFaultsDoesNotEndMinimization(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	env := []string{"MESSAGE=the epoch went back"}
-	r := child.RunIn(t, dir, "hidden bug", env, diagnosed).Has(t, "has another failure first, which needs no fault")
+	r := child.RunIn(t, dir, "hidden bug", env, diagnosed).Has(t, "the minimized run has another failure first")
 	matches(t, r, `dropped a key +requires no fault$`, `went back +requires crash$`)
 	child.RunIn(t, dir, "hidden bug", env, "-dst.seeds=kept").Has(t, "the epoch went back").HasNot(t, "out of date")
 

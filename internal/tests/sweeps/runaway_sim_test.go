@@ -122,7 +122,7 @@ func TestLivelockIsNotMinimizedToWork(t *testing.T) {
 		t.Skip("its runs are slow")
 	}
 	child.RunIn(t, t.TempDir(), "work, then livelock", nil, unhurried, longTimeout, "-dst.v").
-		Has(t, "livelock: host store", "->2 others", `-dst.known=sweeps\.work`)
+		Has(t, "livelock: host store", "->2 others", `-dst.known=^sweeps\.work:$`)
 }
 
 func TestExceededLimitIsDiagnosed(t *testing.T) {

@@ -4,6 +4,7 @@ package sweeps
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -48,7 +49,7 @@ func init() {
 	child.Tests["two errors"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			key := []string{"apple", "pear", "plum"}[w.Rand().IntN(3)]
-			w.Failf("%s was not stored: %s", key, []string{"unexpected EOF", "no such table"}[w.Rand().IntN(2)])
+			w.Failf("%v", fmt.Errorf("%s was not stored: %s", key, []string{"unexpected EOF", "no such table"}[w.Rand().IntN(2)]))
 		}, dst.Seeds(20))
 	}
 	child.Tests["an early wording"] = func(t *testing.T) {
@@ -81,8 +82,10 @@ func TestRowsByCause(t *testing.T) {
 	for _, c := range []struct {
 		test string
 		rows int
-	}{{"one hang", 1}, {"two errors", 2}, {"an early wording", 2}} {
+		rare string // the table has it
+	}{{"one hang", 1, "has not returned"}, {"two errors", 2, "no such table"}, {"an early wording", 1, "deleted but is present"}} {
 		r := child.RunIn(t, t.TempDir(), c.test, nil, "-dst.shrink=0").Has(t)
+		matches(t, r, `(?s)seeds  minimized.*`+c.rare)
 		if rows, reports := strings.Count(r.Out, "none from Chaos"), strings.Count(r.Out, "seeds failed at the same check"); rows != c.rows || reports != c.rows {
 			t.Errorf("%s: got %d rows and %d reports, want %d of each:\n%s", c.test, rows, reports, c.rows, r.Out)
 		}
