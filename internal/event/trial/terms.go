@@ -19,7 +19,7 @@ type Terms struct {
 	FullMix         bool            // no workload is narrowed
 	NoRepetitions   bool            // for NoLeaks
 	CalmRepetitions bool            // they have no faults
-	Finalizers      bool            // hosts have them, and NoLeaks runs them
+	Finalizers      bool            // hosts have them; NoLeaks runs them, and knows who holds locks
 	Spared          []string        // the hosts that Stops leaves running
 	Usual           recovery.Errors // that a fault-free run has had
 
