@@ -32,18 +32,13 @@ func (in *inspector) Lineage(yield func(*hook.Goroutine) bool) {
 // FindLost collects garbage, which sets [hook.Goroutine.Lost] and clears the kernel's weak pointers.
 func (*inspector) FindLost() { rtFindLost() }
 
-// Parents maps the number of each goroutine of a world to that of its creator, if that is alive.
+// Parents maps the number of each goroutine of a world to that of its creator.
 func (in *inspector) Parents(w *World) map[uint32]uint32 {
 	parents := map[uint32]uint32{}
 	for _, m := range w.machines {
 		for _, p := range m.processes {
-			for g := rtNewest(p.rt); g != 0; {
-				older, parent := rtInspect(g, &in.current)
-				if child := in.current.Number; parent != 0 {
-					rtInspect(parent, &in.current)
-					parents[child] = in.current.Number
-				}
-				g = older
+			for g := range in.Goroutines(p) {
+				parents[g.Number] = g.Parent
 			}
 		}
 	}

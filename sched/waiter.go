@@ -16,6 +16,9 @@ type Waiter struct {
 // Waiting reports whether a goroutine is parked here.
 func (wt *Waiter) Waiting() bool { return wt.g != 0 }
 
+// Goroutine returns the number of the goroutine that is [Waiter.Waiting].
+func (wt *Waiter) Goroutine() uint32 { return wt.id }
+
 // Wait parks the calling goroutine until Wake. If Wake was called before, Wait returns at
 // once. It is called outside of kernel context. Why is what reports show as the reason of
 // the wait ("read udp 10.0.0.1:53").

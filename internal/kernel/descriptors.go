@@ -63,6 +63,13 @@ func (p *Process) Descriptors() (list []descriptor.Open) {
 		} else if s.f.kind == kindUnix {
 			d.Connection, d.Client = s.f.unix.conn, s.f.unix.client
 		}
+		for _, pd := range s.f.polls {
+			for i := range pd.half {
+				if w := &pd.half[i].waiter; w.Waiting() {
+					d.Waiters = append(d.Waiters, w.Goroutine())
+				}
+			}
+		}
 		list = append(list, d)
 	}
 	return list

@@ -3,6 +3,7 @@ package hook
 // A Goroutine is what the runtime knows about one goroutine. It mirrors the runtime's dstInspected.
 type Goroutine struct {
 	Number    uint32 // within the run
+	Parent    uint32 // the number of the goroutine that has started it, which may have ended, or 0
 	Lost      bool   // a garbage collection has found that nothing can wake it
 	ID        uint64 // as in a stack dump
 	Reason    string // as in a stack dump: "chan send"

@@ -23,6 +23,7 @@ type Open struct {
 	Connection *simnet.Connection // or nil
 	Client     bool               // the process has dialed Connection
 	Broken     bool               // Connection can carry no more data from the peer
+	Waiters    []uint32           // the goroutines that are blocked reading or writing it
 
 	// Collected reports that the garbage collector has freed its os.File or net.Conn. That follows
 	// from the seed only directly after a complete collection.
