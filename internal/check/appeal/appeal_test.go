@@ -89,6 +89,11 @@ var examples = []example{{
 	appeal: "finalizers", name: "the goroutines stay",
 	run: checked(trial.CheckFacts{}, leak), control: always(checked(trial.CheckFacts{}, leak)),
 }, {
+	appeal: "finalizers", name: "they end the second leak",
+	run:     checked(trial.CheckFacts{}, event.Failure{Kind: event.Leak, Name: "file"}, leak),
+	control: always(checked(trial.CheckFacts{}, event.Failure{Kind: event.Leak, Name: "file"})),
+	want:    under(trial.Terms{Finalizers: true}),
+}, {
 	appeal: "repetition by NoLeaks", name: "a failure in it",
 	run:   checked(repeated, wrong),
 	notes: 1,
@@ -99,6 +104,10 @@ var examples = []example{{
 }, {
 	appeal: "repetition by NoLeaks", name: "it has imitated the test's faults",
 	run:  checked(trial.CheckFacts{RepeatedAt: time.Second, UntimelyFaults: true}, wrong),
+	want: under(trial.Terms{CalmRepetitions: true}),
+}, {
+	appeal: "repetition by NoLeaks", name: "its faults have failed a check after a leak",
+	run:  checked(trial.CheckFacts{RepeatedAt: time.Second, UntimelyFaults: true}, leak, wrong),
 	want: under(trial.Terms{CalmRepetitions: true}),
 }, {
 	appeal: "repetition by NoLeaks", name: "the leak itself",

@@ -58,18 +58,18 @@ func stopOrder(h *hearing) *trial.Input {
 	return h.under(terms)
 }
 
-// finalizers reruns a leak of goroutines with finalizers, which may end them. Hosts usually have none.
+// finalizers reruns leaks of goroutines with finalizers, which may end them, and with a record of who holds
+// each lock, which may show that they only wait for another leak. Ordinary runs have neither.
 func finalizers(h *hearing) *trial.Input {
-	if !h.run.failed || h.in.Terms.Finalizers {
-		return nil
-	}
-	leak := h.run.failures[0]
-	if leak.Kind != event.Leak || leak.Goroutine == 0 {
+	if !h.run.failed || h.in.Terms.Finalizers || h.run.failures[0].Kind != event.Leak {
 		return nil
 	}
 	control := h.in
 	control.Terms.Finalizers = true
-	if h.consult(control).has(leak) {
+	isDoubtful := func(f event.Failure) bool {
+		return f.Kind == event.Leak && f.Goroutine != 0 && !h.consult(control).has(f)
+	}
+	if !slices.ContainsFunc(h.run.failures, isDoubtful) {
 		return nil
 	}
 	return h.under(control.Terms)
@@ -78,11 +78,12 @@ func finalizers(h *hearing) *trial.Input {
 // repetitionByNoLeaks lets a failure in the repetitions of the workload stand, unless they have exceeded a
 // limit, or had faults that the test does not expect then.
 func repetitionByNoLeaks(h *hearing) *trial.Input {
-	f, terms := h.artifact()
+	i := slices.IndexFunc(h.run.failures, func(f event.Failure) bool { return f.Kind != event.Leak }) // they go on after a leak
 	repetition := h.run.Checks.RepeatedAt
-	if f == nil || repetition == 0 || f.At < repetition {
+	if !h.run.failed || i < 0 || repetition == 0 || h.run.failures[i].At < repetition {
 		return nil
 	}
+	f, terms := &h.run.failures[i], h.in.Terms
 	switch {
 	case h.ranOut(f):
 		terms.NoRepetitions = true

@@ -22,12 +22,15 @@ type Stack struct {
 	Go     uint64        // the runtime's ID
 	Frames []event.Frame // in the program, innermost first
 	Callee string        // the function of the standard library that Frames[0] has called, or ""
+	Direct int           // how many of Frames call each other without the standard library between them
 }
 
 // A Goroutine is the stack of a goroutine, with those that have led to it.
 type Goroutine struct {
 	Stack
 	Number  uint32        // within the run
+	Parent  uint32        // the Number of the goroutine that has started it
+	Holder  uint32        // that of the one with the lock that it needs; see [Inventory.FindHolders]
 	State   string        // as in a stack dump: "chan send"
 	Since   time.Duration // when it last blocked
 	Lost    bool          // see [Inventory.FindLost]
@@ -45,11 +48,14 @@ type Descriptor struct {
 
 	// Requester is the stack in the program that led to the open. It is that of the opener, unless the
 	// standard library started that goroutine, as it does to dial for an HTTP request.
-	Requester []event.Frame
+	Requester Stack
 }
 
 // An Inventory lists the resources of one world's processes.
-type Inventory struct{ world *sched.World }
+type Inventory struct {
+	world   *sched.World
+	holders map[uint32]uint32
+}
 
 // A call is a resolved program counter.
 type call struct {
@@ -81,12 +87,23 @@ func (in *Inventory) lineage() (list []hook.Goroutine) {
 // and the descriptors that nothing refers to. It takes time in proportion to the whole heap.
 func (in *Inventory) FindLost() { hook.Of(in.world).Inspector.FindLost() }
 
+// FindHolders lets the lists that directly follow it show who holds the locks that goroutines need. It
+// requires [sched.World.NoteUses].
+func (in *Inventory) FindHolders() {
+	in.holders = map[uint32]uint32{}
+	for _, w := range in.world.Waits() {
+		if len(w.For) > 0 && (&event.Goroutine{Reason: w.State}).Locking() {
+			in.holders[w.Number] = w.For[0].Number
+		}
+	}
+}
+
 // Descriptors lists the files and sockets of a process.
 func (in *Inventory) Descriptors(t descriptor.Table) (list []Descriptor) {
 	for _, open := range t.Descriptors() {
 		d := Descriptor{Open: open}
 		if n := len(open.Origin); n > 0 {
-			d.Opener, d.Requester = new(in.goroutine(&open.Origin[0])), in.stack(0, open.Origin[n-1].Stack).Frames
+			d.Opener, d.Requester = new(in.goroutine(&open.Origin[0])), in.stack(0, open.Origin[n-1].Stack)
 		}
 		list = append(list, d)
 	}
@@ -112,6 +129,7 @@ func (in *Inventory) Current() Goroutine { return in.goroutine(&in.lineage()[0])
 func (in *Inventory) goroutine(raw *hook.Goroutine) Goroutine {
 	g := Goroutine{
 		Stack: in.stack(raw.ID, raw.Stack), Number: raw.Number, State: raw.Reason, Lost: raw.Lost,
+		Parent: raw.Parent, Holder: in.holders[raw.Number],
 		Since: time.Duration(max(0, raw.Parked-sched.Epoch)), Creator: resolve(raw.Creator).Frame,
 	}
 	for _, a := range raw.Ancestors {
@@ -122,13 +140,19 @@ func (in *Inventory) goroutine(raw *hook.Goroutine) Goroutine {
 
 func (in *Inventory) stack(id uint64, pcs []uintptr) Stack {
 	s := Stack{Go: id}
+	direct := true
 	for _, pc := range pcs {
 		switch c := resolve(pc); {
 		case c.Function == "runtime.gopanic": // what precedes it are deferred calls
-			s.Frames, s.Callee = nil, "panic"
+			s, direct = Stack{Go: id, Callee: "panic"}, true
 		case c.inProgram:
 			s.Frames = append(s.Frames, c.Frame)
-		case len(s.Frames) == 0 && !strings.HasPrefix(c.Function, "runtime."):
+			if direct {
+				s.Direct++
+			}
+		case len(s.Frames) > 0:
+			direct = false
+		case !strings.HasPrefix(c.Function, "runtime."):
 			s.Callee = c.Function
 		}
 	}

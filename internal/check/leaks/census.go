@@ -4,6 +4,9 @@
 // Correct programs have suspects too, since pools fill and roles change. A suspect is a leak if one
 // of its members can never be released (see [Proofs]), or if it keeps growing while the load and the
 // faults are repeated (see [Trend]).
+//
+// One bug often leaves several classes. A leak is reported under the [Origin] of its [Census.Cause], and
+// the rest is judged without it (see [Census.Remove]).
 package leaks
 
 import (
@@ -56,31 +59,40 @@ type Class struct {
 
 // A Resource is a goroutine or a descriptor. The other field is nil.
 type Resource struct {
+	Class
 	Goroutine  *inventory.Goroutine
 	Descriptor *inventory.Descriptor
+
+	awaited *inventory.Descriptor // that the goroutine is blocked on, or nil
 }
 
 // A Census holds the members of each class at one time.
-type Census map[Class][]Resource
+type Census map[Class][]*Resource
 
 // Add adds the resources of a process. Allowed has the names of the functions that are exempt.
 func (c Census) Add(p Process, goroutines []inventory.Goroutine, descriptors []inventory.Descriptor, allowed []string) {
-	for i := range goroutines {
-		g := &goroutines[i]
-		s := Site{Kind: Goroutine, Created: g.Creator, Blocked: event.Innermost(g.Frames).Function}
-		s.Allowed = names(allowed, g.Creator) || names(allowed, g.Frames...)
-		c[Class{p, s}] = append(c[Class{p, s}], Resource{Goroutine: g})
-	}
+	awaited := map[uint32]*inventory.Descriptor{}
 	for i := range descriptors {
 		d := &descriptors[i]
 		s := Site{Kind: kindOf(d), Broken: d.Broken}
 		if d.Opener != nil {
 			s.Created = cmp.Or(event.Innermost(d.Opener.Frames), d.Opener.Creator)
-			s.Allowed = names(allowed, s.Created) || names(allowed, d.Requester...)
+			s.Allowed = names(allowed, s.Created) || names(allowed, d.Requester.Frames...)
 		}
-		c[Class{p, s}] = append(c[Class{p, s}], Resource{Descriptor: d})
+		for _, g := range d.Waiters {
+			awaited[g] = d
+		}
+		c.add(&Resource{Class: Class{p, s}, Descriptor: d})
+	}
+	for i := range goroutines {
+		g := &goroutines[i]
+		s := Site{Kind: Goroutine, Created: g.Creator, Blocked: event.Innermost(g.Frames).Function}
+		s.Allowed = names(allowed, g.Creator) || names(allowed, g.Frames...)
+		c.add(&Resource{Class: Class{p, s}, Goroutine: g, awaited: awaited[g.Number]})
 	}
 }
+
+func (c Census) add(r *Resource) { c[r.Class] = append(c[r.Class], r) }
 
 func kindOf(d *inventory.Descriptor) Kind {
 	switch {
@@ -109,7 +121,7 @@ func names(functions []string, frames ...event.Frame) bool {
 
 // Reopens reports whether a later process of the same host holds the files that a process had. A few
 // may be missing, such as a temporary one, but fewer than make a leak.
-func (c Census) Reopens(p Process, files []Resource) bool {
+func (c Census) Reopens(p Process, files []*Resource) bool {
 	open := map[string]int{}
 	for class, members := range c {
 		if class.Kind == File && class.Host == p.Host && class.Boot > p.Boot {
@@ -181,6 +193,11 @@ func withoutCompanions(list []Class) []Class {
 		return list
 	}
 	return slices.DeleteFunc(list, func(c Class) bool {
-		return c.Kind == Accepted && !c.Broken || c.Kind == Goroutine && c.Blocked == "" && !c.Created.InProgram()
+		return c.Kind == Accepted && !c.Broken || c.inStandardLibrary()
 	})
+}
+
+// inStandardLibrary reports whether a site is that of goroutines without any code of the program.
+func (s Site) inStandardLibrary() bool {
+	return s.Kind == Goroutine && s.Blocked == "" && !s.Created.InProgram()
 }

@@ -3,7 +3,6 @@ package leaks
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -11,8 +10,7 @@ import (
 
 // A Leak is a class that has been shown to leak.
 type Leak struct {
-	Class
-	Example      Resource
+	*Resource    // an example
 	Count, Usual int
 	Evidence     string
 }
@@ -22,36 +20,25 @@ func (t Trend) Evidence() string {
 	return fmt.Sprintf("the number grew from %d to %d in %s of the workload", t[0], t.Peak(), text.Count(len(t)-1, "repetition"))
 }
 
-// Typical returns the first of the members with the most frequent innermost frame.
-func Typical(members []Resource) Resource {
-	count := map[event.Frame]int{}
-	for _, r := range members {
-		count[event.Innermost(r.Stack())]++
-	}
-	return slices.MaxFunc(members, func(a, b Resource) int {
-		return cmp.Compare(count[event.Innermost(a.Stack())], count[event.Innermost(b.Stack())])
-	})
-}
-
 // Stack returns where in the program a goroutine is blocked, or a descriptor was opened.
-func (r Resource) Stack() []event.Frame {
+func (r *Resource) Stack() []event.Frame {
 	if r.Goroutine != nil {
 		return r.Goroutine.Frames
 	}
-	return r.Descriptor.Requester
+	return r.Descriptor.Requester.Frames
 }
 
-// Place returns the frame that identifies the leak, or the zero Frame.
-func (l Leak) Place() event.Frame { return cmp.Or(event.Innermost(l.Example.Stack()), l.Created) }
+// Innermost returns the first frame of Stack, or else the one that has created the resource.
+func (r *Resource) Innermost() event.Frame { return cmp.Or(event.Innermost(r.Stack()), r.Created) }
 
 // Clause returns a description that can follow "host api has".
 func (l Leak) Clause() string {
 	subject, usual := text.Count(l.Count, l.Kind.String()), fmt.Sprintf("and had %d in a quiet state", l.Usual)
-	if g := l.Example.Goroutine; g != nil {
+	if g := l.Goroutine; g != nil {
 		in := cmp.Or(event.Innermost(g.Frames), event.Frame{Function: g.Callee})
 		return fmt.Sprintf("%s blocked in %s (%s), %s; started in %s (%v); %s", subject, in.Func(), g.State, usual, l.Created.Func(), l.Created, l.Evidence)
 	}
-	switch d := l.Example.Descriptor; l.Kind {
+	switch d := l.Descriptor; l.Kind {
 	case File:
 		subject += " open (" + d.Path + ")"
 	case Dialed:
@@ -70,5 +57,5 @@ func (l Leak) Clause() string {
 	if l.unwatched() {
 		return fmt.Sprintf("%s, %s; %s", subject, usual, l.Evidence)
 	}
-	return fmt.Sprintf("%s, %s; opened in %s (%v); %s", subject, usual, l.Place().Func(), l.Place(), l.Evidence)
+	return fmt.Sprintf("%s, %s; opened in %s (%v); %s", subject, usual, l.Innermost().Func(), l.Innermost(), l.Evidence)
 }

@@ -131,7 +131,7 @@ func TestProofs(t *testing.T) {
 		"locked out":     {Resource{Goroutine: &inventory.Goroutine{State: "sync.Mutex.Lock"}}, true},
 		"contended lock": {Resource{Goroutine: &inventory.Goroutine{State: "sync.Mutex.Lock", Since: time.Hour}}, false},
 	} {
-		if got := slices.ContainsFunc(Proofs, func(p Proof) bool { return p.Holds(c.Resource, time.Minute) }); got != c.want {
+		if got := slices.ContainsFunc(Proofs, func(p Proof) bool { return p.Holds(&c.Resource, time.Minute) }); got != c.want {
 			t.Errorf("%s: got a proof: %v, want %v", name, got, c.want)
 		}
 	}

@@ -65,6 +65,9 @@ type Checker struct {
 
 // New returns the checker of a world that has yet to run.
 func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcome) *Checker {
+	if request.Terms.Finalizers {
+		out.NoteUses() // too slow for all runs; see the appeal that sets the term
+	}
 	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
 }
 

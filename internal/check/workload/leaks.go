@@ -1,8 +1,10 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -35,7 +37,8 @@ type leakCheck struct {
 	quiet  leaks.Baseline // after the warm-up
 	filled leaks.Baseline // also after the first concurrent rounds, which fill the pools
 
-	reported []leaks.Class
+	found  []leaks.Origin // that need no further verdict
+	failed bool           // with a leak that is not known
 }
 
 // warmUp runs each operation before the faults, and notes what the hosts then hold.
@@ -92,10 +95,22 @@ func (w *Checker) WatchOpens(h Host) {
 	}
 }
 
-// census lists what the hosts under test hold, apart from the goroutines of the test's own functions.
+// census is fullCensus without the leaks that have been found.
 func (l *leakCheck) census() leaks.Census {
 	sched.Enter()
 	defer sched.Leave()
+	c := l.fullCensus()
+	c.Remove(l.found)
+	return c
+}
+
+// fullCensus lists what the hosts under test hold, apart from the goroutines of the test's own functions.
+func (l *leakCheck) fullCensus() leaks.Census {
+	sched.Enter()
+	defer sched.Leave()
+	if l.w.terms.Finalizers {
+		l.inventory.FindHolders()
+	}
 	all := leaks.Census{}
 	for _, h := range l.w.CheckedHosts() {
 		p, tasks := h.UnderTest(), h.Tasks()
@@ -111,8 +126,18 @@ func (l *leakCheck) census() leaks.Census {
 // A surplus selects the classes that are above the level at which they are expected.
 type surplus func(leaks.Levels) []leaks.Class
 
-// check makes the check, when the body has returned.
+// check makes the check, when the body has returned. A leak ends the world only after the last verdict.
 func (l *leakCheck) check() {
+	l.judge()
+	if l.failed {
+		sched.Enter()
+		l.w.Stop()
+		sched.Leave()
+		runtime.Goexit()
+	}
+}
+
+func (l *leakCheck) judge() {
 	// Waiting is not free if the hosts have background work, and a pool may never shrink.
 	budget := l.w.sw.Steps() / 4
 	growth, suspected := anyGrowth, true
@@ -123,7 +148,7 @@ func (l *leakCheck) check() {
 		return
 	}
 	levels := l.settle(l.quiet.Suspects, budget)
-	if suspects := l.unreported(l.usual().Suspects(levels)); len(suspects) > 0 {
+	if suspects := l.suspects(levels); len(suspects) > 0 {
 		l.checkGrowth(suspects, levels, budget)
 	}
 }
@@ -133,7 +158,7 @@ func (l *leakCheck) check() {
 func (l *leakCheck) glance() (growth experiment, suspected bool) {
 	const callsPerLeak = 10
 	levels := l.settle(l.quiet.Suspects, cheapWait)
-	suspects := l.unreported(l.usual().Suspects(levels))
+	suspects := l.suspects(levels)
 	c := l.workloads[0]
 	many := max(manyResources, c.rounds()*c.load.Clients/callsPerLeak)
 	isLarge := func(class leaks.Class) bool { return levels[class] >= l.usual().Usual(class)+many }
@@ -158,8 +183,12 @@ func (c *Clients) isShort() bool {
 	return c.minimized || c.rounds() < 16
 }
 
-func (l *leakCheck) unreported(list []leaks.Class) []leaks.Class {
-	return slices.DeleteFunc(list, func(c leaks.Class) bool { return slices.Contains(l.reported, c) })
+// suspects lowers levels by the leaks that have been found, and returns the classes that may still grow.
+func (l *leakCheck) suspects(levels leaks.Levels) []leaks.Class {
+	if len(l.found) > 0 {
+		levels.Lower(l.census())
+	}
+	return l.usual().Suspects(levels)
 }
 
 const (
@@ -186,8 +215,8 @@ func (l *leakCheck) settle(over surplus, budget uint64) (levels leaks.Levels) {
 			levels = census.Levels()
 		}
 		levels.Lower(census)
-		left = l.unreported(over(levels))
-		locking := func(c leaks.Class) bool { return slices.ContainsFunc(census[c], leaks.Resource.Locking) }
+		left = over(levels)
+		locking := func(c leaks.Class) bool { return slices.ContainsFunc(census[c], (*leaks.Resource).Locking) }
 		return len(left) == 0 || spent() && !slices.ContainsFunc(left, locking)
 	})
 	if early {
@@ -212,29 +241,35 @@ func (l *leakCheck) prove(suspects []leaks.Class, overdue time.Duration) {
 
 func (l *leakCheck) applyProofs(suspects []leaks.Class, overdue time.Duration) {
 	sched.Enter()
+	defer sched.Leave()
 	l.inventory.FindLost()
-	census := l.census()
-	sched.Leave()
-	for _, class := range suspects {
-		members := census[class]
-		for _, proof := range leaks.Proofs {
-			if i := slices.IndexFunc(members, func(r leaks.Resource) bool { return proof.Holds(r, overdue) }); i >= 0 {
-				l.report(leaks.Leak{Class: class, Example: members[i], Count: len(members), Evidence: proof.Evidence})
-				break
-			}
+	for {
+		leak, proven := l.census().Prove(suspects, overdue)
+		if !proven {
+			return
 		}
+		l.report(leak)
 	}
 }
 
+// report records the failure of a leak. The run goes on, so that it hides no other.
 func (l *leakCheck) report(leak leaks.Leak) {
+	sched.Enter()
+	defer sched.Leave()
 	c := l.workloads[0]
-	l.reported, leak.Usual = append(l.reported, leak.Class), l.quiet.Usual(leak.Class)
-	name := fmt.Sprint(leak.Kind, " leak in ", leak.Place().Function)
-	f := c.failure(name, "%v leak: %s, host %s has %s", leak.Kind, c.after(), leak.Host, leak.Clause())
-	f.Kind, f.Host, f.Stack = event.Leak, leak.Host, leak.Example.Stack()
+	origin := leak.Origin()
+	l.found = append(l.found, origin)
+	leak.Usual = l.quiet.Usual(leak.Class)
+	f := c.failure(origin.Name, "%v leak: %s, host %s has %s", leak.Kind, c.after(), leak.Host, leak.Clause())
+	if origin.Place != leak.Innermost() {
+		f.Message += fmt.Sprintf("; on behalf of %s (%v)", origin.Place.Func(), origin.Place)
+	}
+	f.Kind, f.Host, f.Stack = event.Leak, leak.Host, leak.Stack()
+	f.Place = cmp.Or(origin.Place, f.Place)
 	f.Former = strings.Replace(f.Message, c.after(), c.afterPatience(), 1)
-	if g := leak.Example.Goroutine; g != nil {
+	if g := leak.Goroutine; g != nil {
 		f.Goroutine = g.Number
 	}
-	l.w.fatalUnlessKnown(f)
+	l.w.Fail(f)
+	l.failed = l.failed || !l.w.out.IsKnown(f)
 }

@@ -32,6 +32,7 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		if r.count >= hurriedRepetitions || r.count > 0 && l.w.isSmall() {
 			budget = noBudget
 		}
+		before, found := l.census(), len(l.found)
 		works := r.repeat(slices.Concat(suspects, classesOf(stored)))
 		if l.hasFailed() { // the trends say nothing about a service that has panicked
 			return
@@ -53,22 +54,84 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 				}
 			}
 		}
-		trends, suspects = next, l.unreported(levels.Select(func(c leaks.Class) bool { return next[c] != nil }))
-		growing := slices.DeleteFunc(slices.Clone(suspects), func(c leaks.Class) bool { return courses[c] != leaks.KeepsGrowing })
-		l.reported = append(l.reported, growing...)
-		for _, g := range l.outlastIdleness(growing, trends) {
-			if l.canRestart(g.class) {
-				stored = append(stored, g)
-			} else {
-				l.reportGrowth(g.class, g.members, g.evidence)
-			}
+		trends = next
+		isUndecided := func(c leaks.Class) bool { return trends[c] != nil }
+		growing := l.growths(levels.Select(isUndecided), before, trends, courses)
+		for _, g := range growing {
+			delete(trends, g.Class)
 		}
-		suspects = l.unreported(suspects)
+		stored = append(stored, l.concludeGrowths(l.outlastIdleness(growing))...)
+		if len(l.found) > found {
+			l.startOver(trends, levels)
+		}
+		suspects = levels.Select(isUndecided)
 	}
 	for _, c := range r.loads {
-		c.checkReturns()
+		if !l.failed { // or else an operation may hang because of the leak
+			c.checkReturns()
+		}
 	}
 	l.judgeByRestart(stored)
+}
+
+// A growth is a class that has kept growing.
+type growth struct {
+	leaks.Leak
+	members []*leaks.Resource // at that time
+	first   int               // its level before the repetitions
+}
+
+// growthOf returns the growth of the suspect that has made a class grow since an earlier census.
+func growthOf(c leaks.Class, now, earlier leaks.Census, suspects []leaks.Class, trends map[leaks.Class]leaks.Trend) growth {
+	sched.Enter()
+	defer sched.Leave()
+	cause := now.Cause(leaks.Typical(now[c], earlier[c]), suspects).Class
+	members, t := now[cause], trends[cause]
+	example := leaks.Typical(members, earlier[cause])
+	return growth{leaks.Leak{Resource: example, Count: len(members), Evidence: t.Evidence()}, members, t[0]}
+}
+
+// growths returns the suspects that keep growing. One that belongs to an undecided suspect waits for its verdict.
+func (l *leakCheck) growths(suspects []leaks.Class, earlier leaks.Census, trends map[leaks.Class]leaks.Trend, courses map[leaks.Class]leaks.Course) (list []growth) {
+	now := l.census()
+	for _, c := range suspects {
+		if courses[c] != leaks.KeepsGrowing || len(now[c]) == 0 {
+			continue
+		}
+		if g := growthOf(c, now, earlier, suspects, trends); courses[g.Class] == leaks.KeepsGrowing {
+			list = append(list, g)
+		}
+	}
+	return list
+}
+
+// concludeGrowths reports growths, apart from those that it returns for a restart to judge.
+func (l *leakCheck) concludeGrowths(list []growth) (stored []growth) {
+	sched.Enter()
+	defer sched.Leave()
+	for _, g := range list {
+		switch origin := g.Origin(); {
+		case slices.ContainsFunc(l.found, origin.Is):
+		case l.canRestart(g.Class):
+			l.found = append(l.found, origin)
+			stored = append(stored, g)
+		default:
+			l.reportGrowth(g)
+		}
+	}
+	return stored
+}
+
+// startOver begins a new trend for what the leaks that have been found leave of each class.
+func (l *leakCheck) startOver(trends map[leaks.Class]leaks.Trend, levels leaks.Levels) {
+	now := l.census()
+	for c, level := range levels {
+		if n := len(now[c]); n == 0 {
+			delete(trends, c)
+		} else if n < level {
+			trends[c] = leaks.Trend{n}
+		}
+	}
 }
 
 func (l *leakCheck) hasFailed() bool {
@@ -96,14 +159,13 @@ func (l *leakCheck) noteUnrepeated(suspects []leaks.Class, before, after leaks.L
 }
 
 func (l *leakCheck) skipGrowth(c leaks.Class) {
-	members := l.census()[c]
 	sched.Enter()
 	defer sched.Leave()
-	l.reported = append(l.reported, c)
+	members := l.census()[c]
 	if len(members) == 0 { // its process has just ended
 		return
 	}
-	place := leaks.Leak{Class: c, Example: leaks.Typical(members)}.Place()
+	place := leaks.Typical(members, nil).Innermost()
 	cause := fmt.Sprintf("what has created the %vs of %s, such as a request of the body or a scripted disk fault", c.Kind, place.Func())
 	l.w.Warn(notice.LeakNotRepeated.With(notice.Host(c.Host), cause))
 }
@@ -112,8 +174,10 @@ func (l *leakCheck) skipGrowth(c leaks.Class) {
 // used up a limit, such as that of a database on its connections.
 func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Class]leaks.Trend) {
 	for _, c := range suspects {
-		if trends[c].Exhausts() {
-			l.reportGrowth(c, l.census()[c], trends[c].Evidence()+", until no operation succeeded")
+		if census := l.census(); trends[c].Exhausts() && len(census[c]) > 0 {
+			g := growthOf(c, census, nil, suspects, trends)
+			g.Evidence += ", until no operation succeeded"
+			l.reportGrowth(g)
 			return
 		}
 	}
@@ -123,17 +187,14 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	f.Kind = event.FailedCheck
 	mayStayDown := slices.ContainsFunc(l.w.CheckedHosts(), Host.OnBadDisk)
 	sched.Leave()
-	if !mayStayDown {
+	if !mayStayDown && !l.failed {
 		l.w.fatalUnlessKnown(f)
 	}
 }
 
-func (l *leakCheck) reportGrowth(c leaks.Class, members []leaks.Resource, evidence string) {
-	if len(members) == 0 { // its process has just ended
-		return
-	}
+func (l *leakCheck) reportGrowth(g growth) {
 	sched.Enter()
+	defer sched.Leave()
 	l.w.Note("if these grow with the data by design, or fill a large pool, pass dst.AllowLeak to dst.Run")
-	sched.Leave()
-	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: evidence})
+	l.report(g.Leak)
 }

@@ -21,14 +21,11 @@ const (
 
 // outlastIdleness lets the world idle, and returns those of the growing classes that stay above their
 // level before the repetitions.
-func (l *leakCheck) outlastIdleness(classes []leaks.Class, trends map[leaks.Class]leaks.Trend) (left []growth) {
-	if len(classes) == 0 {
+func (l *leakCheck) outlastIdleness(left []growth) []growth {
+	if len(left) == 0 {
 		return nil
 	}
 	w, before := l.w, l.census()
-	for _, c := range classes {
-		left = append(left, growth{c, before[c], trends[c].Evidence()})
-	}
 	end := w.sw.Elapsed() + longestIdleness
 	lastStep := w.sw.Steps() + max(idleSteps, w.sw.Steps())
 	isOver := func() bool { return w.sw.Elapsed() >= end || w.sw.Steps() >= lastStep }
@@ -37,7 +34,7 @@ func (l *leakCheck) outlastIdleness(classes []leaks.Class, trends map[leaks.Clas
 		l.finalize(classesOf(left))
 		now := l.census()
 		left = slices.DeleteFunc(left, func(g growth) bool {
-			return before.Count(g.class)-now.Count(g.class) >= len(g.members)-trends[g.class][0]
+			return before.Count(g.Class)-now.Count(g.Class) >= g.Count-g.first
 		})
 	}
 	return left

@@ -13,16 +13,9 @@ import (
 // number of repetitions. A restart tells such files from a leak: it erases a leak, while a store opens
 // the files that it needs again.
 
-// A growth is a class that has kept growing.
-type growth struct {
-	class    leaks.Class
-	members  []leaks.Resource // at that time
-	evidence string
-}
-
 func classesOf(list []growth) (classes []leaks.Class) {
 	for _, g := range list {
-		classes = append(classes, g.class)
+		classes = append(classes, g.Class)
 	}
 	return classes
 }
@@ -39,10 +32,10 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 	if len(list) == 0 {
 		return
 	}
-	before := l.census()
+	before := l.fullCensus()
 	var restarted []string
 	for _, g := range list {
-		c := g.class
+		c := g.Class
 		files := before[c]
 		if len(files) == 0 { // its process has ended since
 			files = g.members
@@ -54,10 +47,29 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 			restarted = append(restarted, c.Host)
 			l.restart(c.Host)
 		}
-		if !l.hasFailed() && !l.census().Reopens(c.Process, files) {
-			l.reportGrowth(c, files, g.evidence)
+		if !l.hasFailed() && l.isNeedless(g, files) {
+			g.Count = len(files)
+			l.reportGrowth(g)
 		}
 	}
+}
+
+// isNeedless reports whether a restarted host does without some files of a class, unless another origin
+// explains that.
+func (l *leakCheck) isNeedless(g growth, files []*leaks.Resource) bool {
+	sched.Enter()
+	defer sched.Leave()
+	var own, others []*leaks.Resource
+	for _, r := range files {
+		if r.Origin().Is(g.Origin()) {
+			own = append(own, r)
+		} else {
+			others = append(others, r)
+		}
+	}
+	now := l.fullCensus()
+	isExplained := now.Reopens(g.Process, own) && len(others) > 0 && !now.Reopens(g.Process, others)
+	return !isExplained && !now.Reopens(g.Process, files)
 }
 
 // restart crashes a host, since a graceful stop might take the snapshot, and waits until it is back.
