@@ -1,6 +1,7 @@
 package leaks
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/dstkit/dst/internal/check/inventory"
@@ -37,8 +38,43 @@ func (c Census) Remove(origins []Origin) {
 	}
 	removed := c.take(func(r *Resource) bool { return slices.ContainsFunc(origins, r.Origin().Is) })
 	for len(removed) > 0 {
-		removed = c.take(func(r *Resource) bool { return slices.ContainsFunc(removed, r.isKeptBy) })
+		keepers := map[any][]*Resource{}
+		for _, k := range removed {
+			for _, link := range k.links() {
+				keepers[link] = append(keepers[link], k)
+			}
+		}
+		removed = c.take(func(r *Resource) bool {
+			return slices.ContainsFunc(r.links(), func(link any) bool { return slices.ContainsFunc(keepers[link], r.isKeptBy) })
+		})
 	}
+}
+
+// links returns the goroutines, connections and hosts by which r may keep a resource, or be kept. Both share
+// one, so a census of thousands need not compare all pairs.
+func (r *Resource) links() []any {
+	var links []any
+	if g := r.Goroutine; g != nil {
+		links = append(links, g.Number, g.Parent, cmp.Or(g.Holder, g.Number))
+	}
+	if r.inStandardLibrary() {
+		links = append(links, r.Host)
+	}
+	d := cmp.Or(r.Descriptor, r.awaited)
+	if d == nil {
+		return links
+	}
+	links = append(links, d)
+	if d.Connection != nil {
+		links = append(links, d.Connection)
+	}
+	if r.Kind == Dialed {
+		links = append(links, d.Connection.Client, d.Connection.Server)
+	}
+	if r.Descriptor != nil && d.Opener != nil {
+		links = append(links, d.Opener.Number)
+	}
+	return links
 }
 
 func (c Census) take(condition func(*Resource) bool) (taken []*Resource) {

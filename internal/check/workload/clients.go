@@ -218,13 +218,15 @@ func (c *Clients) noSuccess() (f event.Failure, failed bool) {
 		return f, false
 	}
 	var errs []string
+	var lastError string
 	for _, op := range c.ops {
 		if op.failed > 0 {
+			lastError = op.lastError
 			errs = append(errs, fmt.Sprintf("%q failed %s, last with: %s", op.Name, text.Count(op.failed, "time"), op.lastError))
 		}
 	}
 	const name = "no operation succeeded"
 	f = c.failure(name, "%s: %s", name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
-	f.Kind = event.FailedCheck
+	f.Kind, f.Text = event.FailedCheck, strings.TrimSuffix(name+": "+lastError, ": ")
 	return f, true
 }

@@ -183,8 +183,8 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	}
 	sched.Enter()
 	c := l.workloads[0]
-	f := c.failure("repeated "+c.ops[0].Name, "operation %q no longer succeeds when NoLeaks repeats it: %s", c.ops[0].Name, c.ops[0].lastError)
-	f.Kind = event.FailedCheck
+	f := c.failure("", "operation %q no longer succeeds when NoLeaks repeats it: %s", c.ops[0].Name, c.ops[0].lastError)
+	f.Kind, f.Text = event.FailedCheck, c.ops[0].lastError
 	mayStayDown := slices.ContainsFunc(l.w.CheckedHosts(), Host.OnBadDisk)
 	sched.Leave()
 	if !mayStayDown && !l.failed {

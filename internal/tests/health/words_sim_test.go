@@ -13,7 +13,7 @@ import (
 // withRefusals returns a test whose operation refuses every third call by design. If it has a bug, a broken
 // connection makes it fail for good for every fifth call. Refusal returns the error of both.
 func withRefusals(hasBug bool, refusal func(id, status int) error) func(*dst.World) {
-	return withResets(dst.Workload{}, func() []dst.Op {
+	return withResets(dst.Workload{Clients: 1}, func() []dst.Op {
 		var l link
 		damaged := false
 		return []dst.Op{{Name: "get", Do: func(_ context.Context, c dst.Call) error {

@@ -81,9 +81,11 @@ func init() {
 	}
 	child.Tests["two panics"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			w.Host("db", serveNothing).WaitTCP(80)
-			w.Host("client").Clients(dst.Workload{}, dst.Op{Name: os.Getenv("BUG"), Do: func(context.Context, dst.Call) error {
-				map[string]func(*record) string{"user": showUser, "order": showOrder}[os.Getenv("BUG")](nil)
+			show := map[string]func(*record) string{"user": showUser, "order": showOrder}[os.Getenv("BUG")]
+			w.Host("client").Clients(dst.Workload{}, dst.Op{Name: os.Getenv("BUG"), Do: func(_ context.Context, c dst.Call) error {
+				if c.ID > 5 {
+					show(nil)
+				}
 				return nil
 			}}).Wait()
 		})
@@ -170,11 +172,11 @@ func TestFaultThatOnlyPreventsAnotherFailureIsNotRequired(t *testing.T) {
 // eventuallyAndLeak waits in vain, for a service that may leak a goroutine for each call.
 func eventuallyAndLeak(w *dst.World) {
 	api := w.Host("api", serveNothing).WaitTCP(80)
-	closed := false
+	closed, leaks := false, os.Getenv("LEAK") != ""
 	defer func() { closed = true }()
 	clients := w.Host("client").Clients(dst.Workload{Until: time.Second, Checks: dst.AllChecks}, dst.Op{Name: "call", Do: func(context.Context, dst.Call) error {
-		if os.Getenv("LEAK") != "" {
-			api.Go(func() { <-make(chan int) })
+		if leaks {
+			go func() { <-make(chan int) }()
 		}
 		if closed || !api.Running() {
 			return errors.New("it is closed")
