@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -25,7 +24,7 @@ type campaign struct {
 
 	mu          sync.Mutex
 	totals      FaultTotals
-	confirmed   map[cause.Symptom]bool
+	confirmed   map[string]bool
 	unconfirmed map[suspicion]confirmation // whose experiments got no verdict
 	shown       time.Time                  // progress
 }
@@ -44,13 +43,13 @@ type faultRecord struct {
 // A suspicion is the cause of a sighting in one test.
 type suspicion struct {
 	subject *subject
-	cause   cause.Symptom
+	site    string
 }
 
 // huntFaults tries the fault points of the tests that have passed, until timed ends. Runs that have
 // begun then go on, unless ctx ends.
 func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*subject) *faultRecord {
-	c := &campaign{subjects: all, duplicates: settings.Duplicates, confirmed: map[cause.Symptom]bool{}, unconfirmed: map[suspicion]confirmation{}}
+	c := &campaign{subjects: all, duplicates: settings.Duplicates, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
 	var rules []onefault.Test
 	for _, s := range c.subjects {
 		rules = append(rules, s.rules)
@@ -190,9 +189,9 @@ func (c *campaign) count(t onefault.Target, doubts []doubt) {
 
 // confirm is like [sighting.confirm], but skips the experiments for a cause that is already reported.
 func (c *campaign) confirm(ctx context.Context, x sighting) confirmation {
-	key := suspicion{x.subject, x.Cause()}
+	key := suspicion{x.subject, x.Site()}
 	c.mu.Lock()
-	confirmed, result := c.confirmed[key.cause], c.unconfirmed[key]
+	confirmed, result := c.confirmed[key.site], c.unconfirmed[key]
 	c.mu.Unlock()
 	if confirmed || x.Consequence == onefault.Duplicate && !c.duplicates { // progress does not count those
 		return confirmation{stands: true}
@@ -203,7 +202,7 @@ func (c *campaign) confirm(ctx context.Context, x sighting) confirmation {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if result.stands {
-		c.confirmed[key.cause] = true
+		c.confirmed[key.site] = true
 	} else if result.incomplete {
 		c.unconfirmed[key] = result
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
@@ -89,7 +88,7 @@ func (t *Test) confirm(ctx context.Context, end time.Time) {
 				return
 			}
 			same := func(r wire.Case) bool {
-				return r.Name == s.Name && r.Failure != nil && cause.AtLine(r.Failure) == c.symptom
+				return r.Name == s.Name && r.Failure != nil && siteOf(r.Failure) == c.site
 			}
 			if c.reproduced = slices.ContainsFunc(again.results(t.name), same); again.fingerprint != s.fingerprint {
 				c.diverged = true

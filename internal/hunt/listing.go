@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -149,7 +148,7 @@ func culprit(f *ci.Finding) string {
 	if d := o.Diagnosis; d != nil && d.Leads && d.Evidence[0].Places != nil && !slices.Contains(d.Evidence[0].Places, "") {
 		return fmt.Sprint(d.Evidence[0].Places)
 	} else if o.Failures[0].NamesPlace() {
-		return cause.AtLine(&o.Failures[0]).String()
+		return siteOf(&o.Failures[0])
 	}
 	return ""
 }
@@ -179,7 +178,7 @@ func (r *Result) lack(f *ci.Finding) string {
 	if _, message, _ := strings.Cut(f.Cause, ": "); o.Failures[0].NamesPlace() && len(strings.Fields(message)) >= telling {
 		return message
 	}
-	return cause.AtLine(&o.Failures[0]).String()
+	return siteOf(&o.Failures[0])
 }
 
 // telling is the number of words from which a message says more than that a check has failed.

@@ -14,14 +14,26 @@ import (
 	"github.com/dstkit/dst/internal/base/gosource"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report/ci"
 )
+
+var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
+
+// withoutNumbers returns the first line of a failure's message, with "#" for each number. Baselines hold it.
+func withoutNumbers(f *event.Failure) string { return number.ReplaceAllString(f.Headline(), "#") }
+
+// siteOf returns a text that is equal for the failures that one entry of a baseline covers.
+func siteOf(f *event.Failure) string {
+	if !f.NamesPlace() {
+		return withoutNumbers(f)
+	}
+	return fmt.Sprint(f.Place.File, ":", f.Place.Line)
+}
 
 // finding returns the finding for a failure, named in ways that survive edits elsewhere in the file.
 // A failure with no line in the module is placed at its test and named by its message.
 func (p *pkg) finding(test string, failure *event.Failure) *ci.Finding {
-	f := &ci.Finding{Cause: failure.Message, Site: cause.WithoutNumbers(failure)}
+	f := &ci.Finding{Cause: failure.Message, Site: withoutNumbers(failure)}
 	f.ID = p.ImportPath + ": " + f.Site
 	f.File, f.Line = p.find(test)
 	if failure.NamesPlace() {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -179,12 +178,12 @@ func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Durat
 		return nil
 	}
 	again := g.pkg.runBatch(ctx, g.request(0), s.number, s.number, allow(limit))
-	reproduced := again.err == nil && again.seeds[0].failure != nil && cause.AtLine(again.seeds[0].failure) == cause.AtLine(s.failure)
+	reproduced := again.err == nil && again.seeds[0].failure != nil && siteOf(again.seeds[0].failure) == siteOf(s.failure)
 	others, err := g.pkg.run(timed, g.request(s.number), g.seed(orders), g.seed(orders+confirmations-1))
 	always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
 		return err != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
 	})
-	repeats := slices.DeleteFunc(others, func(o *seed) bool { return o.failure == nil || cause.AtLine(o.failure) != cause.AtLine(s.failure) })
+	repeats := slices.DeleteFunc(others, func(o *seed) bool { return o.failure == nil || siteOf(o.failure) != siteOf(s.failure) })
 	g.failures = append(g.failures, orderFailure{seed: s, always: always, reproduced: reproduced, repeats: len(repeats), varies: len(repeats) < len(others)})
 	return errors.Join(again.err, err)
 }
@@ -208,7 +207,7 @@ func (r *Result) checkShuffled(g *group) {
 func (g *group) attribute() {
 	if g.fallback != nil {
 		g.fallback.failures = slices.DeleteFunc(g.fallback.failures, func(f orderFailure) bool {
-			return slices.ContainsFunc(g.failures, func(own orderFailure) bool { return cause.AtLine(own.failure) == cause.AtLine(f.failure) })
+			return slices.ContainsFunc(g.failures, func(own orderFailure) bool { return siteOf(own.failure) == siteOf(f.failure) })
 		})
 		g.fallback.attribute()
 	}
@@ -242,7 +241,7 @@ func (g *group) attribute() {
 
 // failsAlone reports whether a test of the group has a failure's cause when it runs alone.
 func (g *group) failsAlone(f orderFailure) bool {
-	same := func(c *tally) bool { return c.symptom == cause.AtLine(f.failure) }
+	same := func(c *tally) bool { return c.site == siteOf(f.failure) }
 	past := func(c *tally) bool { return same(c) && c.needsPast() }
 	return slices.ContainsFunc(g.tests, func(t *Test) bool {
 		return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) || slices.ContainsFunc(t.sensitive, past)

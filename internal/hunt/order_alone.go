@@ -4,8 +4,6 @@ import (
 	"context"
 	"math"
 	"slices"
-
-	"github.com/dstkit/dst/internal/event/cause"
 )
 
 // If the order has no effect, the failures of a test fall at random among its runs alone and in a
@@ -40,14 +38,14 @@ func (g *group) tryAlone(ctx context.Context) {
 		}
 		runs, failures := float64(g.ran+confirmations), float64(f.repeats)
 		for _, other := range g.failures {
-			if cause.AtLine(other.failure) == cause.AtLine(f.failure) {
+			if siteOf(other.failure) == siteOf(f.failure) {
 				failures++
 			}
 		}
 		seedsFor := func(luck float64) uint64 { return uint64(math.Ceil(runs * (math.Pow(luck, -1/failures) - 1))) }
 		for _, t := range g.failedIn(f) {
 			if !g.failsAlone(f) {
-				t.seek(ctx, cause.AtLine(f.failure), max(seedsFor(soughtLuck), soughtSeeds))
+				t.seek(ctx, siteOf(f.failure), max(seedsFor(soughtLuck), soughtSeeds))
 			}
 			g.failures[i].doubtful = g.failures[i].doubtful || len(f.always) == 0 && t.ran+t.extra < max(seedsFor(acceptedLuck), acceptedSeeds)
 		}
@@ -71,8 +69,8 @@ func (g *group) diagnose(ctx context.Context) {
 
 // seek runs a test under further seeds, until it fails for a cause or has had so many in all. Other
 // failures are ignored, since the user has not asked for these seeds.
-func (t *Test) seek(ctx context.Context, wanted cause.Symptom, seeds uint64) {
-	other := func(s sample) bool { return cause.AtLine(s.Failure) != wanted || s.long() }
+func (t *Test) seek(ctx context.Context, wanted string, seeds uint64) {
+	other := func(s sample) bool { return siteOf(s.Failure) != wanted || s.long() }
 	for t.ran+t.extra < seeds && ctx.Err() == nil {
 		from, more := t.pkg.settings.spareSeed()+t.extra, &Test{pkg: t.pkg, name: t.name}
 		b := t.pkg.runBatch(ctx, t.request(), from, from+min(first+t.extra, seeds-t.ran-t.extra)-1, nil)

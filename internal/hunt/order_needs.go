@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/shrink"
@@ -61,16 +60,16 @@ func (n *needSearch) search(ctx context.Context) {
 				}
 			}
 		}
-		fatal := map[cause.Symptom]bool{}
+		fatal := map[string]bool{}
 		for _, s := range together {
 			for _, c := range s.Cases {
 				if c.Fatal && c.Failure != nil {
-					fatal[cause.AtLine(c.Failure)] = true
+					fatal[siteOf(c.Failure)] = true
 				}
 			}
 		}
 		tests = slices.DeleteFunc(tests, func(t *Test) bool {
-			return slices.ContainsFunc(t.failures, func(c *tally) bool { return fatal[c.symptom] })
+			return slices.ContainsFunc(t.failures, func(c *tally) bool { return fatal[c.site] })
 		})
 		if !slices.ContainsFunc(tests, func(t *Test) bool { return len(pending(t)) > 0 }) {
 			return

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -248,4 +247,4 @@ func (r *Result) addFindings(t *Test, shared sharedKinds) {
 }
 
 // key is equal for the occurrences of one finding.
-func key(o *ci.Occurrence) string { return o.Package + " " + cause.AtLine(&o.Failures[0]).String() }
+func key(o *ci.Occurrence) string { return o.Package + " " + siteOf(&o.Failures[0]) }

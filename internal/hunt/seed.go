@@ -7,7 +7,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/sched"
@@ -74,7 +73,7 @@ func (s *seed) failedTests() (names []string) {
 // former returns the [wire.Case.Former] of the first failure.
 func (s *seed) former() *event.Failure {
 	for _, c := range s.Cases {
-		if c.Failure != nil && cause.AtLine(c.Failure) == cause.AtLine(s.failure) {
+		if c.Failure != nil && siteOf(c.Failure) == siteOf(s.failure) {
 			return c.Former
 		}
 	}

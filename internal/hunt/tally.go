@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/sched"
@@ -38,7 +37,7 @@ func falseFirst(a, b bool) int {
 type tally struct {
 	ci.Occurrence
 	test       *Test
-	symptom    cause.Symptom
+	site       string   // see siteOf
 	samples    []sample // one for each seed; the first has the shortest stalls
 	always     bool     // no seed avoids a failure
 	reproduced bool
@@ -48,10 +47,10 @@ type tally struct {
 
 // count adds a sample to the tally of the named case and the sample's cause in a list.
 func (t *Test) count(list *[]*tally, name string, s sample) *tally {
-	key, subtest := cause.AtLine(s.Failure), strings.TrimPrefix(strings.TrimPrefix(name, t.name), "/")
-	i := slices.IndexFunc(*list, func(c *tally) bool { return c.Subtest == subtest && c.symptom == key })
+	key, subtest := siteOf(s.Failure), strings.TrimPrefix(strings.TrimPrefix(name, t.name), "/")
+	i := slices.IndexFunc(*list, func(c *tally) bool { return c.Subtest == subtest && c.site == key })
 	if i < 0 {
-		c := &tally{test: t, symptom: key}
+		c := &tally{test: t, site: key}
 		c.Package, c.Test, c.Subtest = t.pkg.ImportPath, t.name, subtest
 		i, *list = len(*list), append(*list, c)
 	}
@@ -113,10 +112,10 @@ func (c *tally) best() []sample {
 // classify sorts the failures and races of all seeds so far into tallies.
 func (t *Test) classify() {
 	t.failures, t.races = nil, nil
-	fatal := map[cause.Symptom]uint64{} // seeds by cause; which subtest a crash interrupts may vary
+	fatal := map[string]uint64{} // seeds by cause; which subtest a crash interrupts may vary
 	for _, s := range t.failed {
 		if t.count(&t.failures, t.stableName(s.Name), s); s.Fatal {
-			fatal[cause.AtLine(s.Failure)]++
+			fatal[siteOf(s.Failure)]++
 		}
 	}
 	for _, s := range t.raced {
@@ -124,7 +123,7 @@ func (t *Test) classify() {
 	}
 	for _, c := range t.failures {
 		n := t.cases[c.Name()]
-		c.always = t.passed+n.passed+n.skipped == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.symptom] == t.ran+t.extra
+		c.always = t.passed+n.passed+n.skipped == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.site] == t.ran+t.extra
 		c.always = c.always && !c.samples[0].Crossing // that seed has passed with its own start time
 	}
 	for _, c := range slices.Concat(t.suspects(), t.races) {

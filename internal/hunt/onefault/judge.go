@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
@@ -38,14 +37,11 @@ type Finding struct {
 	leaked []resource
 }
 
-// Cause is equal for the findings of one bug, and stays the same when lines move.
-func (f *Finding) Cause() cause.Symptom { return cause.InFunction(string(f.Consequence), f.Place) }
-
-// Site returns the text of Cause, as baselines hold it.
+// Site is equal for the findings of one bug, and stays the same when lines move. Baselines hold it.
 func (f *Finding) Site() string { return string(f.Consequence) + " " + f.Place.Function }
 
 // SameCause reports whether two findings are of one bug.
-func (f *Finding) SameCause(other Finding) bool { return f.Cause() == other.Cause() }
+func (f *Finding) SameCause(other Finding) bool { return f.Site() == other.Site() }
 
 // An Exhibit is a fact with a stack.
 type Exhibit struct {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
@@ -68,7 +67,7 @@ func (j *trial) surplus() []resource {
 
 // leaks returns a finding for each function that has left resources behind.
 func (j *trial) leaks() (found []Finding) {
-	surplus, kinds := j.surplus(), map[cause.Symptom][]string{}
+	surplus, kinds := j.surplus(), map[string][]string{}
 	untidy := slices.ContainsFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return !ok && j.ownOrigin(r).Frames != nil })
 	if j.Failed && slices.ContainsFunc(surplus, j.followsFailure) { // the test may own what the call has returned
 		surplus = slices.DeleteFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return ok })
@@ -79,14 +78,14 @@ func (j *trial) leaks() (found []Finding) {
 			continue
 		}
 		f := Finding{Consequence: Leak, Place: place[0], Line: j.Line(place)}
-		i := slices.IndexFunc(found, func(g Finding) bool { return g.Cause() == f.Cause() })
+		i := slices.IndexFunc(found, func(g Finding) bool { return g.Site() == f.Site() })
 		if i < 0 {
 			i, found = len(found), append(found, f)
 		}
 		found[i].leaked = append(found[i].leaked, r)
-		if !slices.Contains(kinds[f.Cause()], r.kind) {
-			kinds[f.Cause()] = append(kinds[f.Cause()], r.kind)
-			found[i].Clause = f.Place.Func() + " leaks " + text.List(kinds[f.Cause()])
+		if !slices.Contains(kinds[f.Site()], r.kind) {
+			kinds[f.Site()] = append(kinds[f.Site()], r.kind)
+			found[i].Clause = f.Place.Func() + " leaks " + text.List(kinds[f.Site()])
 			found[i].Exhibits = append(found[i].Exhibits, Exhibit{r.created, origin})
 			if len(r.blocked.Stack) > 0 {
 				found[i].Exhibits = append(found[i].Exhibits, r.blocked)
