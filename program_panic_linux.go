@@ -110,7 +110,7 @@ func panicked(v any, fatal bool) {
 		w.panics.AwaitOwnProcess()
 	}
 	goroutine, _, _ := strings.Cut(whole, "\n")
-	f.Message = says + ": " + value
+	f.Message, f.Place = says+": "+value, event.Innermost(origin)
 	write(2, says+": "+message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
 	sched.Enter()
 	w.panics.End()
