@@ -24,6 +24,9 @@ func (c *tally) formerFinding() *ci.Finding {
 // given its former finding. They judged a suite as a whole.
 func (c *tally) formerEntries(kind string, f *ci.Finding) []string {
 	entries := []string{entry(kind, &c.Occurrence, f)}
+	if former := c.samples[0].Former; former != nil { // later ones found its file by path
+		entries = append(entries, entry(kind, &c.Occurrence, c.test.pkg.finding(c.Test, former)))
+	}
 	if c.test.passed == 0 {
 		entries = append(entries, entry("simulated", &c.Occurrence, f))
 	}

@@ -133,7 +133,7 @@ func (l *caseLog) explain(module string) {
 		}
 	}
 	for _, suite := range suites {
-		if f := suite.Failure; f != nil && strings.HasSuffix(f.Headline(), noMessage) { // it only repeats that a spec failed
+		if _, hasMessage := suite.errorEntry(module); !hasMessage { // it only repeats that a spec failed
 			suite.Failure = nil
 		}
 	}

@@ -53,7 +53,8 @@ func (e *exitCall) explain(original event.Failure, words, module string) (f, for
 	if original.Kind == event.Panic || original.Kind == event.ToolError || words == "" && place.File == "" {
 		return &original, nil
 	} else if words == "" {
-		return new(expand(original, original.Message+" at "+place.String())), nil
+		original.Brief, original.Message = original.Headline(), original.Message+" at "+place.String()
+		return &original, nil
 	}
 	message := fmt.Sprintf("os.Exit(%d) after the output: %s", e.code, words)
 	for _, frame := range slices.Backward(e.stack[:max(slices.Index(e.stack, place), 0)]) {

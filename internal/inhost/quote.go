@@ -78,11 +78,11 @@ func joinLines(message string) string {
 	return text.Shorten(strings.Join(lines, " "), maxQuote)
 }
 
-// expand returns f with a fuller message. The present one goes on identifying the failure, since
-// the rest of an error tends to contain values that vary between runs.
+// expand returns f with a fuller message. Baselines go on holding the present one, since the rest of
+// an error tends to contain values that vary between runs.
 func expand(f event.Failure, message string) event.Failure {
 	if full := failure(f.Kind, f.Place, message).Message; message != "" && full != f.Message {
-		f.Brief, f.Message = f.Headline(), full
+		f.Brief, f.Message, f.Text = f.Headline(), full, message
 	}
 	return f
 }

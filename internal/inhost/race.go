@@ -22,7 +22,9 @@ func parseRaces(log, module string) (races []event.Failure) {
 		if len(places) == 2 {
 			message += " with " + places[1].String()
 		}
-		races = append(races, failure(event.Race, event.Innermost(places), message))
+		f := failure(event.Race, event.Innermost(places), message)
+		f.Name, f.Text = race.Failure().Name, ""
+		races = append(races, f)
 	}
 	return races
 }

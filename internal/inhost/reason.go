@@ -26,11 +26,12 @@ var (
 )
 
 // failure returns a failure of the tests. Baselines of dst hunt contain its message.
-func failure(kind event.FailureKind, place event.Frame, message string) event.Failure {
+func failure(kind event.FailureKind, place event.Frame, words string) event.Failure {
+	f := event.Failure{Kind: kind, Host: hostName, Place: place, Text: words, Message: words}
 	if place.File != "" {
-		message = place.String() + ": " + message
+		f.Message = place.String() + ": " + words
 	}
-	return event.Failure{Kind: kind, Host: hostName, Place: place, Message: message}
+	return f
 }
 
 func exited(message string) event.Failure { return failure(event.EarlyExit, event.Frame{}, message) }
@@ -76,7 +77,7 @@ func (c *testCase) reason(module string) (f, former *event.Failure) {
 	if strings.HasPrefix(c.Name, "Example") {
 		return new(failure(event.FailedCheck, event.Frame{}, "the example's output is not what its comment says")), nil
 	}
-	entry := c.errorEntry(module)
+	entry, hasMessage := c.errorEntry(module)
 	message := text.FirstLine(entry.message)
 	if m := labelled.FindStringSubmatch(entry.message); message == "" && m != nil {
 		message = m[1]
@@ -89,7 +90,7 @@ func (c *testCase) reason(module string) (f, former *event.Failure) {
 	if f = new(failure(event.FailedCheck, place, message)); f.Message == former.Message {
 		former = nil
 	}
-	if message == noMessage && c.printed != "" { // some assertion libraries print their message
+	if !hasMessage && c.printed != "" { // some assertion libraries print their message
 		return new(expand(*f, noMessage+"; last output: "+c.printed)), former
 	}
 	return new(expand(*f, quote(entry.message))), former
@@ -97,10 +98,10 @@ func (c *testCase) reason(module string) (f, former *event.Failure) {
 
 // errorEntry returns the message that belongs to the call of Fail: the latest from a line of its
 // stack. Other messages come from t.Log.
-func (c *testCase) errorEntry(module string) logEntry {
+func (c *testCase) errorEntry(module string) (_ logEntry, hasMessage bool) {
 	for _, entry := range slices.Backward(c.log) {
 		if slices.Contains(c.failedAt, entry.place) {
-			return entry
+			return entry, true
 		}
 	}
 	place := inModule(c.failedAt, module)
@@ -109,9 +110,9 @@ func (c *testCase) errorEntry(module string) logEntry {
 	}
 	if len(c.log) > 0 && slices.ContainsFunc(c.failedAt, logs) { // the whole stack consists of helpers
 		last := c.log[len(c.log)-1]
-		return logEntry{cmp.Or(place, last.place), last.message}
+		return logEntry{cmp.Or(place, last.place), last.message}, true
 	}
-	return logEntry{place, noMessage}
+	return logEntry{place, noMessage}, false
 }
 
 // reason returns the failure of a spec.
@@ -137,7 +138,7 @@ func printedPanic(output string) *event.Failure {
 	if i == nil {
 		return nil
 	}
-	return new(panicFailure(output[i[0]:i[1]], output[i[1]:]))
+	return new(panicFailure(output[i[0]:i[1]], output[i[1]:], event.Frame{}))
 }
 
 // exitReason returns the failure of a process whose exit status no failed test explains.
@@ -156,19 +157,23 @@ func exitReason(output string, exit error) event.Failure {
 	return exited("the tests ended with " + exit.Error())
 }
 
-// panicFailure places a panic at the first frame of its traceback outside the standard library, dst
-// and the generated main function.
-func panicFailure(message, dump string) event.Failure {
+// panicFailure places a panic at its origin, if that is known. Otherwise it takes the first frame of its traceback
+// outside the standard library, dst and the generated main function, which released baselines always have.
+func panicFailure(message, dump string, origin event.Frame) event.Failure {
 	std := "" // where the Go installation is
 	for _, call := range event.ParseDump(dump) {
 		if i := strings.LastIndex(call.File, "/src/runtime/"); i > 0 && std == "" {
 			std = call.File[:i] + "/src/"
 		}
 	}
-	place := event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
+	first := event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
 		return std != "" && strings.HasPrefix(f.File, std) ||
 			strings.HasPrefix(f.Function, "github.com/dstkit/dst") || filepath.Base(f.File) == "_testmain.go"
 	}))
 	brief := strings.TrimSuffix(text.FirstLine(message), " [recovered]")
-	return expand(failure(event.Panic, place, brief), quote(strings.TrimSuffix(message, " [recovered]")))
+	f := expand(failure(event.Panic, cmp.Or(origin, first), brief), quote(strings.TrimSuffix(message, " [recovered]")))
+	if f.Place.String() != first.String() {
+		f.Displaced = new(failure(event.Panic, first, brief))
+	}
+	return f
 }

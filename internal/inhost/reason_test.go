@@ -14,6 +14,7 @@ import (
 
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 )
 
 func TestReason(t *testing.T) {
@@ -115,5 +116,27 @@ Previous read at 0x01 by goroutine 7:
 `
 	if got, want := parseRaces(log, "/my dir")[0].Message, "t.go:5: data race with t.go:9"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+	if got, want := cause.Of(&parseRaces(log, "/my dir")[0]).Text, "data race: m.(*T).Get and m.(*T).Put"; got != want {
+		t.Errorf("got the words %q, want %q, which have no line", got, want)
+	}
+}
+
+func TestCrashIsPlacedWhereItBegan(t *testing.T) {
+	const output = `panic: no cart [recovered, repanicked]
+
+goroutine 7 [running]:
+panic({0x1, 0x2})
+	/go/src/runtime/panic.go:860 +0x1
+example.com/m.End()
+	/m/span.go:5 +0x2
+panic({0x1, 0x2})
+	/go/src/runtime/panic.go:860 +0x1
+example.com/m.begin()
+	/m/shop.go:9 +0x2
+`
+	f := crashFailure(output)
+	if f.Message != "shop.go:9: panic: no cart" || f.Displaced == nil || f.Displaced.Message != "span.go:5: panic: no cart" {
+		t.Errorf("got %q, and %+v for released baselines", f.Message, f.Displaced)
 	}
 }

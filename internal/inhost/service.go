@@ -69,7 +69,7 @@ func serviceFailure(pkg string, exit *dst.ExitError, output string) event.Failur
 	subject := "the service " + pkg
 	if at := panicked.FindAllStringIndex(output, -1); at != nil && exit.Code == 2 {
 		last := at[len(at)-1] // the service may have logged earlier panics that it recovered from
-		return panicFailure(subject+" ended with a "+output[last[0]:last[1]], output[last[1]:])
+		return panicFailure(subject+" ended with a "+output[last[0]:last[1]], output[last[1]:], event.Frame{})
 	}
 	f := exited(subject + " ended with " + exit.Error())
 	lines := strings.Split(strings.TrimSpace(output), "\n")

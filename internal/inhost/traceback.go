@@ -33,8 +33,7 @@ func crashFailure(output string) *event.Failure {
 		return nil
 	}
 	message, _, _ := strings.Cut(text.FirstLine(crash.Text), " [recovered")
-	f := expand(failure(event.Panic, event.Innermost(crash.Stack), message), quote(message))
-	return &f
+	return new(panicFailure(message, crash.Text, event.Innermost(crash.Stack)))
 }
 
 // hangFailure returns the failure of an ordinary executable that has printed its goroutines at the

@@ -83,7 +83,7 @@ func (s *seedState) conclude(t *testing.T, output string, exit error) {
 		if s.exit != nil {
 			f, former = s.exit.explain(*f, s.writes.of(s.exit.goroutine), request.Module)
 		}
-		s.blame(*f, former, request.Test)
+		s.blame(*f, cmp.Or(f.Displaced, former), request.Test)
 	}
 	if f := s.first(request.Focus); f != nil {
 		s.run.Fatal(*f)
@@ -118,7 +118,7 @@ func (s *seedState) processFailure(output string, exit error) *event.Failure {
 	case s.crash != nil:
 		return s.crash
 	case s.panic != nil && hunting():
-		return new(panicFailure(s.panic.Message, s.panic.Detail))
+		return new(panicFailure(s.panic.Message, s.panic.Detail, s.panic.Place))
 	case s.runs == 0 && s.panic == nil && printedPanic(output) == nil:
 		return new(exited(fmt.Sprintf("the process exited during initialization; last output: %q", lastLine(output))))
 	case exit != nil && !hunting():
