@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -45,7 +47,8 @@ func Compare(now, earlier *report.Overview) {
 		}
 	}
 	for _, old := range past {
-		if !recurred[old] {
+		mayHaveRecurred := isOfReleasedHunt(old) && len(outcomeOf(now, old.TestID).Rows) > 0
+		if !recurred[old] && !mayHaveRecurred {
 			now.Absent = append(now.Absent, absence(old, now, earlier))
 		}
 	}
@@ -79,6 +82,10 @@ func (m match) distance() int {
 func matchChecks(row, old *report.Row) (list []match) {
 	for _, c := range row.Checks {
 		for _, d := range old.Checks {
+			_, subtest, _ := strings.Cut(c.Function, "/")
+			if isOfReleasedHunt(old) && d.Place.Function == subtest && (old.Test != "" || d.Wording == c.Subject) {
+				d.Kind, d.Place.Function, d.Place.File = c.Kind, "", path.Base(d.Place.File)
+			}
 			m := match{row: row, old: old, check: c, oldCheck: d}
 			if (c.Resembles(d.Symptom) || m.resemblesReleased()) && m.hasFaults() {
 				list = append(list, m)
@@ -86,6 +93,11 @@ func matchChecks(row, old *report.Row) (list []match) {
 		}
 	}
 	return list
+}
+
+// isOfReleasedHunt reports whether a row has only the ID of a finding, as its wording, and a subtest as its function.
+func isOfReleasedHunt(r *report.Row) bool {
+	return r.Hunt != "" && slices.ContainsFunc(r.Checks, func(x cause.Example) bool { return x.Wording != "" })
 }
 
 // hasFaults reports whether the row can have the faults that the earlier one requires.
@@ -185,8 +197,6 @@ func doubtOf(r *report.Row, matches []match) string {
 		return fmt.Sprint("was at line ", m.oldCheck.Place.Line)
 	case slices.ContainsFunc(r.Consequences, isNew):
 		return "had fewer messages"
-	case r.Hunt != "" && !cause.Alike(r.Message, m.old.Message): // only its line identifies it
-		return "had another message"
 	}
 	return ""
 }
