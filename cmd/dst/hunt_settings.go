@@ -143,7 +143,8 @@ func (o *huntOptions) chooseSeeds(c dialect.Choice) error {
 		o.Seeds = o.Shard.Pick(all)
 		share = fmt.Sprintf("of the seeds %s, it has %s", all, cmp.Or(o.Seeds.String(), "none"))
 	}
-	o.Notices = append(o.Notices, fmt.Sprintf("shard %d of %d (%s): %s. The rest runs only if the other shards hunt the same tests.",
-		o.Shard.N, o.Shard.Of, o.Shard.Source, share))
+	o.ShardNotice = fmt.Sprintf("shard %d of %d (%s): %s. The rest runs only if the other shards hunt the same tests.",
+		o.Shard.N, o.Shard.Of, o.Shard.Source, share)
+	o.Notices = append(o.Notices, o.ShardNotice)
 	return nil
 }

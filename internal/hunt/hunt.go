@@ -50,6 +50,8 @@ type Settings struct {
 	Notices  []string      // about these settings, which the caller has printed
 	Progress io.Writer     // each line replaces the one before
 
+	ShardNotice string // the one among Notices that describes Shard, or ""
+
 	Duplicates bool // with Faults, a test that fails when a datagram arrives twice is a finding
 
 	Requests string            // the file of requests for the service in Patterns, whose arguments are Args; or ""

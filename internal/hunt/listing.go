@@ -175,8 +175,8 @@ func (r *Result) lack(f *ci.Finding) string {
 	case strings.Contains(f.Cause, " exist") && slices.ContainsFunc(n.Contacts, func(c wire.Contact) bool { return c.Kind == wire.Undefined }):
 		return "no schema"
 	}
-	if _, message, _ := strings.Cut(f.Cause, ": "); o.Failures[0].NamesPlace() && len(strings.Fields(message)) >= telling {
-		return message
+	if words := o.Failures[0].Text; len(strings.Fields(words)) >= telling && o.Failures[0].NamesPlace() {
+		return words
 	}
 	return siteOf(&o.Failures[0])
 }

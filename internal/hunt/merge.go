@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -17,11 +17,10 @@ import (
 
 // Merged holds the results of several hunts, usually the shards of one.
 type Merged struct {
-	shards    []*shard
-	outcomes  []*report.Outcome
-	findings  map[string][]*ci.Finding // by the ID of their kind
-	rows      map[*ci.Occurrence]*report.Row
-	outcomeOf map[*ci.Occurrence]*report.Outcome
+	shards   []*shard
+	outcomes []*report.Outcome
+	kinds    []ci.Kind // with the findings of all shards
+	rows     map[*ci.Occurrence]*report.Row
 }
 
 // A shard is the output of one dst hunt -json.
@@ -33,7 +32,7 @@ type shard struct {
 
 // Merge merges the hunts among some files.
 func Merge(files []*results.File) (*Merged, error) {
-	m := &Merged{findings: map[string][]*ci.Finding{}, rows: map[*ci.Occurrence]*report.Row{}, outcomeOf: map[*ci.Occurrence]*report.Outcome{}}
+	m := &Merged{kinds: new(Report).kinds(), rows: map[*ci.Occurrence]*report.Row{}}
 	for _, f := range files {
 		for _, output := range f.Hunts {
 			s, err := decodeShard(output)
@@ -49,11 +48,6 @@ func Merge(files []*results.File) (*Merged, error) {
 			for _, f := range k.Findings {
 				m.addFinding(s, k.ID, f)
 			}
-		}
-	}
-	for _, k := range m.kinds() {
-		if k.Level == sarif.Error {
-			m.addRows(k)
 		}
 	}
 	return m, nil
@@ -154,81 +148,78 @@ func (m *Merged) hasPassed(pkg, test string) bool {
 // shard, and passes in another, is flaky.
 func (m *Merged) addFinding(s *shard, kind string, f *ci.Finding) {
 	for _, o := range f.Tests {
-		m.outcomeOf[o] = m.outcome(s.idOf(o.Package, o.Test))
-		kind := kind
+		id := kind
 		if kind == simulatedRule && m.hasPassed(o.Package, o.Test) {
-			kind = flakyRule
+			id = flakyRule
 		}
-		i := slices.IndexFunc(m.findings[kind], func(old *ci.Finding) bool { return symptomOf(old) == symptomOf(f) })
+		k := &m.kinds[slices.IndexFunc(m.kinds, func(k ci.Kind) bool { return k.ID == id })]
+		isSame := func(old *ci.Finding) bool {
+			return old.ID == f.ID && old.Tests[0].Symptom().Check() == o.Symptom().Check()
+		}
+		i := slices.IndexFunc(k.Findings, isSame)
 		if i < 0 {
-			empty := *f
-			empty.Tests = nil
-			i = len(m.findings[kind])
-			m.findings[kind] = append(m.findings[kind], &empty)
+			i = len(k.Findings)
+			k.Findings = append(k.Findings, new(*f))
+			k.Findings[i].Tests = nil
 		}
-		addOccurrence(m.findings[kind][i], o)
+		m.addOccurrence(s, k, k.Findings[i], o)
 	}
 }
 
-// symptomOf identifies a finding as a baseline does, by its line of source.
-func symptomOf(f *ci.Finding) cause.Symptom {
-	return cause.Symptom{Place: event.Frame{File: f.File, Line: f.Line}, Wording: f.ID}
-}
-
-// addOccurrence adds an occurrence to a finding, or its seeds to the one for the same test.
-func addOccurrence(f *ci.Finding, o *ci.Occurrence) {
+// addOccurrence adds an occurrence to a finding, or its seeds to the one for the same test. A finding that
+// fails a hunt has a row, and under seeds, one for each of its tests and subtests.
+func (m *Merged) addOccurrence(s *shard, k *ci.Kind, f *ci.Finding, o *ci.Occurrence) {
+	outcome := m.outcome(s.idOf(o.Package, o.Test))
 	i := slices.IndexFunc(f.Tests, func(old *ci.Occurrence) bool { return old.Package == o.Package && old.Name() == o.Name() })
 	if i < 0 {
+		i = len(f.Tests)
 		f.Tests = append(f.Tests, o)
+	}
+	sum := f.Tests[i]
+	isRepeated := sum != o && slices.Contains(sum.Seeds, o.Seed)
+	sum.Known = sum.Known && o.Known
+	sum.Seeds = merge(sum.Seeds, o.Seeds)
+	sum.Failed = max(sum.Failed, len(sum.Seeds))
+	sum.Ran = max(sum.Ran, outcome.Count.Ran, uint64(len(sum.Seeds))) // also in the shards without the finding
+	if k.Level != sarif.Error {
 		return
 	}
-	old := f.Tests[i]
-	old.Known = old.Known && o.Known
-	seeds := slices.Compact(slices.Sorted(slices.Values(slices.Concat(old.Seeds, o.Seeds))))
-	if len(seeds) > len(old.Seeds) {
-		old.Seeds = seeds
-		old.Failed = len(seeds)
-		old.Ran += o.Ran
+	lead := sum
+	if outcome.Test == "" {
+		lead = f.Tests[0]
 	}
+	row := m.rows[lead]
+	if row == nil {
+		row = &report.Row{TestID: outcome.TestID, Needs: k.ID, Reports: []*report.Report{&o.Report}}
+		row.Group = report.Group{Message: k.Prefix + o.Failures[0].Message, Known: true, Mildest: o.Seed}
+		outcome.Rows = append(outcome.Rows, row)
+	}
+	m.rows[sum] = row
+	row.Known = row.Known && o.Known
+	if outcome.Test != "" {
+		row.Seeds, row.Ran = uint64(max(len(sum.Seeds), 1)), sum.Ran
+	}
+	var messages cause.Messages
+	messages.AddAll(row.Checks)
+	if !isRepeated {
+		messages.AddAll(s.examples(f, o))
+	}
+	row.Checks = messages.Examples
+	row.Others = messages.Others(row.Checks[0].Symptom)
+	row.Detail = strings.Join(append([]string{lead.Summary()}, row.Others...), "\nalso: ")
 }
 
-func (m *Merged) kinds() []ci.Kind {
-	kinds := new(Report).kinds()
-	for i := range kinds {
-		kinds[i].Findings = m.findings[kinds[i].ID]
+// examples returns the messages of an occurrence, starting with the one that it describes.
+func (s *shard) examples(f *ci.Finding, o *ci.Occurrence) []cause.Example {
+	shown := o.Failures[0]
+	if s.mode() != report.HuntSeeds {
+		shown.Name, shown.Text = f.ID, ""
+	} else if shown.Text == "" && shown.Name == "" && shown.NamesPlace() { // release 74d43e0e has written it
+		shown.Text = strings.TrimPrefix(shown.Message, shown.Place.String()+": ")
 	}
-	return kinds
-}
-
-// addRows adds a row for each finding of a kind, and under seeds, for each of its tests and subtests.
-func (m *Merged) addRows(k ci.Kind) {
-	for _, f := range k.Findings {
-		var row *report.Row
-		for _, o := range f.Tests {
-			outcome := m.outcomeOf[o]
-			if row == nil || outcome.Test != "" {
-				o.Ran = max(o.Ran, outcome.Count.Ran) // also in the shards without the finding
-				row = newRow(outcome.TestID, k, f, o)
-				outcome.Rows = append(outcome.Rows, row)
-			}
-			row.Known = row.Known && o.Known
-			m.rows[o] = row
-		}
+	list := append([]cause.Example{cause.ExampleOf(&shown)}, s.Messages[messagesKey(o)]...)
+	for i := range list { // the cases of a table share their function
+		list[i].Function += strings.TrimPrefix(o.Name(), o.Test)
 	}
-}
-
-func newRow(id report.TestID, k ci.Kind, f *ci.Finding, o *ci.Occurrence) *report.Row {
-	symptom := symptomOf(f)
-	if k.ID == raceRule {
-		symptom.Kind = event.Race
-	}
-	row := &report.Row{TestID: id, Checks: []cause.Example{{Symptom: symptom, Message: f.Cause}}, Needs: k.ID, Reports: []*report.Report{&o.Report}, Detail: o.Summary()}
-	row.Group = report.Group{Message: k.Prefix + f.Cause, Known: true, Mildest: o.Seed}
-	if id.Test != "" {
-		row.Checks[0].Subject = o.Subtest
-		row.Message = k.Prefix + o.Failures[0].Message
-		row.Seeds = uint64(max(o.Failed, 1)) //nolint:gosec // it is positive
-		row.Ran = max(o.Ran, row.Seeds)
-	}
-	return row
+	return list
 }

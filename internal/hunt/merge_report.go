@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -30,7 +29,7 @@ func (m *Merged) AddTo(o *report.Overview) *report.Overview {
 // notices returns the warnings, and the notices of the shards apart from those about their own seeds.
 func (m *Merged) notices() []string {
 	var list []string
-	for _, k := range m.kinds() {
+	for _, k := range m.kinds {
 		for _, f := range k.Findings {
 			if k.Level == sarif.Warning {
 				list = append(list, k.Prefix+f.Cause+"\n"+f.Tests[0].Summary())
@@ -38,8 +37,7 @@ func (m *Merged) notices() []string {
 		}
 	}
 	for _, s := range m.shards {
-		own := fmt.Sprintf("shard %d of %d ", s.part.N, s.part.Of)
-		list = extend(list, slices.DeleteFunc(s.Notices, func(n string) bool { return strings.HasPrefix(n, own) }))
+		list = extend(list, slices.DeleteFunc(s.Notices, func(n string) bool { return n == s.ShardNotice }))
 	}
 	return list
 }
@@ -112,7 +110,7 @@ func (m *Merged) AddFindings(run *ci.Run, module string, fails func(*report.Row)
 		}
 	}
 	root := sarif.Repository(module)
-	for _, k := range m.kinds() {
+	for _, k := range m.kinds {
 		for _, f := range k.Findings {
 			f.Artifact = root.Artifact(filepath.Join(module, f.File))
 			f.Known = true

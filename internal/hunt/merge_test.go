@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/ci"
 	results "github.com/dstkit/dst/internal/report/merge"
 )
 
@@ -86,6 +87,7 @@ func TestNightsOfSubtests(t *testing.T) {
 		r.Incomplete = nil
 		r.Subtests = flags
 		r.Flaky[0].Tests[0].Subtest = subtest
+		r.Flaky[0].Tests[0].Failures[0].Text = message
 		r.Flaky[0].Tests[0].Failures[0].Message = message
 		return r
 	}
@@ -94,7 +96,8 @@ func TestNightsOfSubtests(t *testing.T) {
 		want    string
 	}{
 		"another subtest": {hunt("B", "timeout", ""), "(new) timeout"},
-		"another message": {hunt("A", "corrupt", ""), "since it had another message"},
+		"another message": {hunt("A", "corrupt", ""), "(new) corrupt"},
+		"the same":        {hunt("A", "timeout", ""), "(ongoing) timeout"},
 		"a filter":        {hunt("B", "timeout", " -run=/B"), "\nunseen: "},
 	} {
 		o := merged(t, c.tonight)
@@ -102,5 +105,46 @@ func TestNightsOfSubtests(t *testing.T) {
 		if !strings.Contains(o.Text(), c.want) {
 			t.Errorf("%s: want %q, got\n%s", name, c.want, o.Text())
 		}
+	}
+}
+
+func TestRowsOfReleasedReport(t *testing.T) {
+	edit := func(f *ci.Finding, line int, words string) {
+		failure := &f.Tests[0].Failures[0]
+		failure.Place.Line = line
+		failure.Message = failure.Place.String() + ": " + words
+	}
+	for name, c := range map[string]struct {
+		change      func(tests, requests *Report)
+		fresh, gone int
+	}{
+		"nothing":         {func(_, _ *Report) {}, 0, 0},
+		"a moved line":    {func(r, _ *Report) { edit(r.Flaky[0], 13, "unlucky") }, 0, 0},
+		"other words":     {func(r, _ *Report) { edit(r.Flaky[0], 11, "order 7 is lost") }, 1, 0},
+		"another subtest": {func(r, _ *Report) { r.Flaky[0].Tests[0].Subtest = "A" }, 1, 0},
+		"another request": {func(_, r *Report) { r.Requests[0].ID += " 2" }, 1, 0},
+		"a fix":           {func(r, _ *Report) { r.Flaky = r.Flaky[1:] }, 0, 1},
+	} {
+		earlier, err := results.ReadOverview("testdata/json/74d43e0e-report.json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		tests, requests := released(t, "v1-tests.json"), released(t, "v1-requests.json")
+		c.change(tests, requests)
+		o := merged(t, tests, requests, released(t, "v1-faults.json"))
+		results.Compare(o, earlier)
+		fresh := slices.DeleteFunc(o.Causes(), func(r *report.Row) bool { return !r.IsNew() })
+		if len(fresh) != c.fresh || len(o.Absent) != c.gone {
+			t.Errorf("after %s: want %d new causes and %d absent ones, got\n%s", name, c.fresh, c.gone, o.Text())
+		}
+	}
+}
+
+func TestNoticeOfShardIsLeftOut(t *testing.T) {
+	r := released(t, "v1-faults.json")
+	r.ShardNotice = "its own"
+	r.Notices = []string{r.ShardNotice, "another"}
+	if got := merged(t, r).Notices; len(got) != 1 || got[0].Message != "another" {
+		t.Errorf("got the notices %v, want only the other one", got)
 	}
 }

@@ -1,8 +1,10 @@
 package hunt
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -37,12 +39,20 @@ type Report struct {
 	Requests        []*ci.Finding       `json:"requests,omitempty"`        // bugs of a service, with Settings.Requests
 	RequestWarnings []*ci.Finding       `json:"requestWarnings,omitempty"` // those below Settings.FailOn
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
-	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
-	Page            string              `json:"page,omitempty"`    // the path of the hunt's HTML page
-	Next            string              `json:"next,omitempty"`    // the command that pins the hunt's guesses, and includes what it left out
+	Notices         []string            `json:"notices,omitempty"`     // the notices, warnings and advice of the text report
+	ShardNotice     string              `json:"shardNotice,omitempty"` // the one among them that describes the shard
+	Page            string              `json:"page,omitempty"`        // the path of the hunt's HTML page
+	Next            string              `json:"next,omitempty"`        // the command that pins the hunt's guesses, and includes what it left out
 
 	RequestsUnconfirmed []*ci.Finding     `json:"requestsUnconfirmed,omitempty"` // did not recur in a new world, and do not affect the status
 	SetAside            []requests.Excuse `json:"setAside,omitempty"`
+
+	// Messages holds what the other seeds of an occurrence have reported, by its messagesKey.
+	Messages map[string][]cause.Example `json:"messages,omitempty"`
+}
+
+func messagesKey(o *ci.Occurrence) string {
+	return fmt.Sprintf("%s, seed %d: %s", o.Name(), o.Seed, o.Entry)
 }
 
 // reportVersion changes when a field changes its meaning, but not when one is added.

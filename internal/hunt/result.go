@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -38,6 +39,7 @@ func judge(rec record, known *baseline) *Result {
 	}
 	if p := rec.settings.Shard; p.Divided() {
 		r.Shard = fmt.Sprintf("%d/%d", p.N, p.Of)
+		r.ShardNotice = rec.settings.ShardNotice
 	}
 	r.Incomplete, r.Totals = []ci.Omission{}, Totals{Packages: len(rec.packages), Seconds: rec.took.Seconds()}
 	for _, o := range rec.omissions {
@@ -93,6 +95,7 @@ func (r *Result) judgeTests() {
 	if s := r.shortened; len(s.tests) > 0 {
 		r.Totals.Shortened, r.Totals.FewestSeeds, r.Totals.SecondsForAll = len(s.tests), s.fewest, r.timeForAll().Seconds()
 	}
+	r.Messages = map[string][]cause.Example{}
 	for _, k := range r.kinds() {
 		if k.ID == faultRule || r.requests != nil { // those have their order and their entries
 			continue
@@ -105,6 +108,7 @@ func (r *Result) judgeTests() {
 				if o.Entry = entry(k.ID, o, f); k.ID == clockRule { // only earlier releases have listed these
 					o.Entry = entry("flaky", o, f)
 				}
+				r.Messages[messagesKey(o)] = r.origins[o].otherMessages()
 			}
 		}
 	}

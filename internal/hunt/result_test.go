@@ -34,7 +34,7 @@ func TestRead(t *testing.T) {
 func tested(name, verdicts string, line int, message string) *Test {
 	dir := filepath.Join("testdata", "baseline")
 	t := &Test{pkg: &pkg{ImportPath: "example.com/m", Dir: dir, Module: &struct{ Dir string }{dir}}, name: name, over: true}
-	failure := &event.Failure{Message: message}
+	failure := &event.Failure{Text: message, Message: message}
 	if line > 0 {
 		failure.Place = event.Frame{File: filepath.Join(dir, "m_test.go"), Line: line}
 		failure.Message = failure.Place.String() + ": " + message

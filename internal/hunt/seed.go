@@ -47,7 +47,8 @@ func (s *seed) long() bool { return s.LongStalls && s.stall > sched.DefaultMaxSt
 // abridge reduces a failure, if any, to one printable line.
 func abridge(f *event.Failure) {
 	if f != nil {
-		f.Message, f.Brief, f.Detail = printable(text.FirstLine(f.Message)), printable(f.Brief), ""
+		f.Message, f.Text = printable(text.FirstLine(f.Message)), printable(text.FirstLine(f.Text))
+		f.Brief, f.Detail = printable(f.Brief), ""
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/sched"
@@ -48,7 +49,10 @@ type tally struct {
 // count adds a sample to the tally of the named case and the sample's cause in a list.
 func (t *Test) count(list *[]*tally, name string, s sample) *tally {
 	key, subtest := siteOf(s.Failure), strings.TrimPrefix(strings.TrimPrefix(name, t.name), "/")
-	i := slices.IndexFunc(*list, func(c *tally) bool { return c.Subtest == subtest && c.site == key })
+	i := slices.IndexFunc(*list, func(c *tally) bool {
+		isOtherHang := s.Failure.Kind == event.Hang && s.Failure.Identity() != c.Failures[0].Identity() // all have one message
+		return c.Subtest == subtest && c.site == key && !isOtherHang
+	})
 	if i < 0 {
 		c := &tally{test: t, site: key}
 		c.Package, c.Test, c.Subtest = t.pkg.ImportPath, t.name, subtest
@@ -72,6 +76,17 @@ func (t *Test) count(list *[]*tally, name string, s sample) *tally {
 func (c *tally) show(s sample) {
 	c.Seed, c.Schedule, c.Failures = s.number, cmp.Or(c.test.pkg.settings.Schedule, sched.New(s.number).Strategy()), []event.Failure{*s.Failure}
 	c.Rerun = c.test.pkg.rerun(c.request(s), s.number)
+}
+
+// otherMessages returns the messages of the samples that the report does not describe.
+func (c *tally) otherMessages() []cause.Example {
+	var messages cause.Messages
+	for _, s := range c.samples {
+		if s.number != c.Seed {
+			messages.Add(cause.ExampleOf(s.Failure))
+		}
+	}
+	return messages.Examples
 }
 
 // request returns the request under which a sample's failure is that of its seed. Selecting the

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -156,6 +157,6 @@ func (t *Test) remainder() *Test {
 }
 
 // merge returns the sorted union of two lists.
-func merge(a, b []string) []string {
+func merge[T cmp.Ordered](a, b []T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
