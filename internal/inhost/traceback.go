@@ -33,8 +33,10 @@ func crashFailure(output string) *event.Failure {
 		return nil
 	}
 	message, _, _ := strings.Cut(text.FirstLine(crash.Text), " [recovered")
-	f := expand(failure(event.Panic, event.Innermost(crash.Stack), message), quote(message))
-	return &f
+	if len(crash.Stack) == 0 { // baselines have no line for it
+		crash.Text = ""
+	}
+	return new(panicFailure(message, crash.Text, event.Innermost(crash.Stack)))
 }
 
 // hangFailure returns the failure of an ordinary executable that has printed its goroutines at the
