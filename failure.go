@@ -180,7 +180,7 @@ func (s *status) stopFailure(err error) event.Failure {
 		}
 		return f
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
-		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
+		f.Kind, f.Host, f.Name, f.Text = event.Escape, e.Host, e.Stack, message
 	} else if e, ok := errors.AsType[*sched.SpinError](err); ok {
 		return livelock.LocateSpin(f, e.Host, hook.Of(w.sw).ExcessOf(err).Samples)
 	}

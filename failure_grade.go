@@ -16,7 +16,7 @@ func gradeOf(f event.Failure) event.Grade {
 		return f.Grade
 	case scripted:
 		return event.GradeCheck
-	case panics.ClassOfText(f.Message) == panics.Explicit:
+	case panics.ClassOfText(f.Text) == panics.Explicit:
 		return event.GradePanic
 	}
 	return event.GradeRuntimeError

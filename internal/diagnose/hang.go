@@ -141,7 +141,7 @@ func (q *inquiry) hasWaitedInVain() bool {
 	if f.Kind != event.FailedCheck {
 		return f.Kind == event.TimedOut
 	}
-	return lateness.MatchString(strings.TrimPrefix(f.Headline(), f.Place.String()))
+	return lateness.MatchString(text.FirstLine(f.Text))
 }
 
 // isBystander reports whether the failure is a wrong answer, and either has a known cause, or a

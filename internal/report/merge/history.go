@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -82,9 +80,8 @@ func (m match) distance() int {
 func matchChecks(row, old *report.Row) (list []match) {
 	for _, c := range row.Checks {
 		for _, d := range old.Checks {
-			_, subtest, _ := strings.Cut(c.Function, "/")
-			if isOfReleasedHunt(old) && d.Place.Function == subtest && (old.Test != "" || d.Wording == c.Subject) {
-				d.Kind, d.Place.Function, d.Place.File = c.Kind, "", path.Base(d.Place.File)
+			if isOfReleasedHunt(old) {
+				d = asCheckOfSweep(d, old, c)
 			}
 			m := match{row: row, old: old, check: c, oldCheck: d}
 			if (c.Resembles(d.Symptom) || m.resemblesReleased()) && m.hasFaults() {
@@ -93,11 +90,6 @@ func matchChecks(row, old *report.Row) (list []match) {
 		}
 	}
 	return list
-}
-
-// isOfReleasedHunt reports whether a row has only the ID of a finding, as its wording, and a subtest as its function.
-func isOfReleasedHunt(r *report.Row) bool {
-	return r.Hunt != "" && slices.ContainsFunc(r.Checks, func(x cause.Example) bool { return x.Wording != "" })
 }
 
 // hasFaults reports whether the row can have the faults that the earlier one requires.

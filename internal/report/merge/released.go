@@ -1,9 +1,12 @@
 package merge
 
 import (
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/report"
 )
 
 // The reports of release 74d43e0e and earlier ones have no identities, and only one whole message for each row.
@@ -27,4 +30,19 @@ func (m match) hasReleasedMessage() bool {
 
 func withoutLine(message string, x cause.Example) string {
 	return strings.TrimPrefix(message, x.Place.String()+": ")
+}
+
+// isOfReleasedHunt reports whether a row has only the ID of a finding, as its wording, and a subtest as its function.
+func isOfReleasedHunt(r *report.Row) bool {
+	return r.Hunt != "" && slices.ContainsFunc(r.Checks, func(x cause.Example) bool { return x.Wording != "" })
+}
+
+// asCheckOfSweep converts a check of such a row, if it is about the subtest or the finding of today's.
+func asCheckOfSweep(old cause.Example, row *report.Row, now cause.Example) cause.Example {
+	_, subtest, _ := strings.Cut(now.Function, "/")
+	isSameFinding := row.Test != "" || old.Wording == now.Subject
+	if old.Place.Function == subtest && isSameFinding {
+		old.Kind, old.Place.Function, old.Place.File = now.Kind, "", path.Base(old.Place.File)
+	}
+	return old
 }

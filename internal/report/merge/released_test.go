@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -99,5 +101,43 @@ func TestReleasedReport(t *testing.T) {
 	Compare(now, earlier)
 	if len(now.Causes()) != 3 || slices.ContainsFunc(now.Causes(), (*report.Row).IsNew) || len(now.Absent) > 0 {
 		t.Errorf("want 3 ongoing causes, got\n%s", now.Text())
+	}
+}
+
+// A released report has no identities, and its wordings lack all numbers.
+func TestReleasedCauseHidesNoNewOne(t *testing.T) {
+	for name, c := range map[string]struct {
+		texts  []string
+		want   report.Trend
+		recurs bool
+	}{
+		"its message":     {[]string{"the clock is odd"}, report.Ongoing, true},
+		"a further one":   {[]string{"the clock is odd", "the clock is 500"}, report.New, true},
+		"another message": {[]string{"the sum has gone wrong"}, report.New, false},
+	} {
+		earlier, err := ReadOverview(releasedReport)
+		if err != nil {
+			t.Fatal(err)
+		}
+		row := &report.Row{TestID: earlier.Tests[0].TestID, Group: report.Group{Seeds: 2}}
+		for _, text := range c.texts {
+			place := event.Frame{Function: "example.com/m/store.TestStore.func1", File: "/m/store_test.go", Line: 20}
+			f := event.Failure{Kind: event.FailedCheck, Place: place, Name: "the clock is %v", Text: text, Message: "store_test.go:20: " + text}
+			row.Checks = append(row.Checks, cause.ExampleOf(&f))
+		}
+		now := &report.Overview{Tests: []*report.Outcome{{TestID: row.TestID, Rows: []*report.Row{row}}}}
+		Compare(now, earlier)
+		isAbsent := slices.ContainsFunc(now.Absent, func(r *report.Row) bool { return strings.HasSuffix(r.Message, "is odd") })
+		if row.Trend != c.want || isAbsent == c.recurs {
+			t.Errorf("%s: got a cause that is %s, and the earlier one is absent: %t", name, row.Trend, isAbsent)
+		}
+	}
+}
+
+func TestReleasedConsequencesAreRead(t *testing.T) {
+	var x report.Sample
+	err := json.Unmarshal([]byte(`{"seed":1,"consequences":["get: connection refused"]}`), &x)
+	if err != nil || len(x.Consequences) != 1 || x.Consequences[0].Message != "get: connection refused" {
+		t.Errorf("got %+v, %v", x.Consequences, err)
 	}
 }
