@@ -255,7 +255,7 @@ func (l *mapLoad[C]) check() error { return nameViolation("linearizability", l.m
 // nameViolation adds the name of a guarantee to a violation, and returns any other result as it is.
 func nameViolation(guarantee string, err error) error {
 	if _, ok := errors.AsType[*oracle.Violation](err); ok {
-		return violated(guarantee, "%w", err)
+		return fmt.Errorf("%s violated: %w", guarantee, err)
 	}
 	return err
 }

@@ -4,14 +4,12 @@ import "fmt"
 
 // A violation is an error about a guarantee, which identifies its failure.
 type violation struct {
+	error
 	guarantee string
-	problem   error
 }
 
 func violated(guarantee, format string, args ...any) error {
-	return violation{guarantee, fmt.Errorf(format, args...)}
+	return violation{fmt.Errorf("%s violated: %s", guarantee, fmt.Sprintf(format, args...)), guarantee}
 }
 
-func (v violation) Error() string     { return v.guarantee + " violated: " + v.problem.Error() }
-func (v violation) Unwrap() error     { return v.problem }
 func (v violation) Guarantee() string { return v.guarantee }

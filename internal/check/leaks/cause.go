@@ -78,7 +78,7 @@ func (r *Resource) links() []any {
 }
 
 func (c Census) take(condition func(*Resource) bool) (taken []*Resource) {
-	for class, members := range c {
+	for class, members := range c { //dst:ignore mapiter its caller only searches the result
 		c[class] = nil
 		for _, r := range members {
 			if condition(r) {

@@ -74,6 +74,7 @@ func (r *report) describe(who Subject, c Circumstances) {
 	r.Text = reason
 	switch {
 	case c.Initializing && r.process.Verdict.Seed == Unexpected:
+		r.Text += " during package initialization"
 		r.Message = fmt.Sprintf("%s never ran: host %s ended during package initialization (%s)", cmp.Or(who.Task, "main"), r.Host, reason)
 		if r.retried = who.Task == ""; who.Program == "" {
 			r.Detail = "Every host initializes all packages of the test binary, with its own environment (Host.Env) and disk.\n" +

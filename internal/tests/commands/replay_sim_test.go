@@ -98,7 +98,7 @@ func TestOtherBinaryIsReported(t *testing.T) {
 	}
 	run(first).Has(t, "replays with the same", "installed files (digest ").Reports(t, first, "/libc.so.6")
 	saved := filepath.Join(dir, "testdata/dst/TestChild/1")
-	if text := child.ReadFile(t, saved); !regexp.MustCompile(`(?s)^dst saved failure 12\n.*\nbinary [0-9a-f]{16} "program"\n.*\nreal location `).MatchString(text) {
+	if text := child.ReadFile(t, saved); !regexp.MustCompile(`(?s)^dst saved failure 15\n.*\nbinary [0-9a-f]{16} "program"\n.*\nreal location `).MatchString(text) {
 		t.Errorf("the saved failure has no digest:\n%s", text)
 	}
 	const mismatch = "was saved with other versions of program"

@@ -193,8 +193,8 @@ func TestLateCopyIsExplainedAndSaved(t *testing.T) {
 		"(sent by points.lockClient.acquire, ", "was duplicated, and the copy arrived", "after a 9-byte UDP packet (sent by points.lockClient.release, ",
 		"9 bytes by points.lockClient.acquire: duplicate arrives", "(fails under seed ", `BeforeRequest("up to 16 bytes").To("server")`, ").Duplicate(",
 		"// in points.lockClient.acquire")
-	if saved := child.ReadFile(t, p.file()); !strings.HasPrefix(saved, "dst saved failure 12\n") || strings.Contains(saved, "keep fault") {
-		t.Errorf("want version 12 and no draws of Chaos, found:\n%s", saved)
+	if saved := child.ReadFile(t, p.file()); !strings.HasPrefix(saved, "dst saved failure 15\n") || strings.Contains(saved, "keep fault") {
+		t.Errorf("want version 15 and no draws of Chaos, found:\n%s", saved)
 	}
 	p.replay(report.Applied, "FIXED=1").Passes(t)
 	p.replay(report.Applied).Has(t, "a released lock was revived")

@@ -157,7 +157,7 @@ func TestChaosFindsMissingRollback(t *testing.T) {
 		t.Fatalf("want one saved failure, found %q", files)
 	}
 	const step = `before app sends request "INSERT INTO orders" to db do sql-error error deadlock as "SQL deadlocks"`
-	if saved := child.ReadFile(t, files[0]); !strings.HasPrefix(saved, "dst saved failure 12\n") || !strings.Contains(saved, step) {
+	if saved := child.ReadFile(t, files[0]); !strings.HasPrefix(saved, "dst saved failure 15\n") || !strings.Contains(saved, step) {
 		t.Errorf("want version 12 and the step %s, found:\n%s", step, saved)
 	}
 	run("DST_SHRINK=0", "-dst.seeds=kept").Has(t, "BEGIN failed with 25P02").HasNot(t, "out of date")
