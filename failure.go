@@ -40,7 +40,6 @@ func (r running) Failing() event.Grade {
 	r.w.checker.Failing(f)
 	s := &r.w.status
 	s.failing()
-	s.broken = true
 	s.logged++
 	if !r.w.panics.Unwinding() {
 		s.loggedBeforePanic = s.logged
@@ -54,7 +53,7 @@ type status struct {
 	body uint32 // the goroutine of the test's body
 
 	failed    bool        // see failing
-	broken    bool        // it has failed with more than leaks, after which the check for others goes on
+	broken    bool        // a process has failed, so that the checks of the hosts can show nothing more
 	over      bool        // a failure has ended the world
 	lingering bool        // it has ended the test, and only the panics in progress still count
 	givenUp   bool        // a failed Eventually has ended the body; see checks.giveUp
@@ -67,9 +66,12 @@ type status struct {
 	endedInStall bool // a process that shares the test's variables: see noteLostLock
 }
 
-// hasFailed reports whether the seed has a failure other than a leak, or an ending that will be one unless
-// the test examines it. It is called in kernel context.
-func (w *World) hasFailed() bool { return w.status.broken || w.supervisor.HasFailure() }
+// hasFailed reports whether the seed has a failure, or an ending that will be one unless the test examines
+// it. It is called in kernel context.
+func (w *World) hasFailed() bool { return w.status.failed || w.supervisor.HasFailure() }
+
+// isBroken is like hasFailed, for the failures that end a process.
+func (w *World) isBroken() bool { return w.status.broken || w.supervisor.HasFailure() }
 
 // afterCleanup is the note for a failure that the test's cleanup may have caused.
 const afterCleanup = "the body had returned; hosts and checks go on after that, so the body must leave open what they use"
@@ -111,7 +113,7 @@ func (s *status) keepAt(index int, f event.Failure) {
 			}
 		}
 		s.failing()
-		s.broken = s.broken || f.Kind != event.Leak
+		s.broken = s.broken || f.EndsProcess()
 	}
 	w.out.Insert(index, f)
 	if w.endsGenerated(f) {

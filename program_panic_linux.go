@@ -179,7 +179,9 @@ func (s *status) failCaught(v panics.Value, stack []event.Frame, how string) {
 	f.Message = fmt.Sprintf("%s panicked: %s (%s)", h.processName(currentProcess()), v.Text, how)
 	f.Detail = cutStack(string(debug.Stack()))
 	w.panics.FailCaught(f)
-	w.out.Note("if " + h.name + " causes this panic on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
+	if !w.out.IsKnown(f) {
+		w.out.Note("if " + h.name + " causes this panic on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
+	}
 }
 
 // processName names p, which is a process of the host or nil, in a failure. H is nil for the test.

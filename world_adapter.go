@@ -24,6 +24,7 @@ func (a adapter) Warn(n notice.Notice)            { a.w.warn(n) }
 func (a adapter) Note(text string)                { a.w.out.Note(text) }
 func (a adapter) Probe(site trial.Site, ok bool)  { a.w.probes.Reach(site, ok) }
 func (a adapter) Fail(f event.Failure)            { a.w.status.fail(f) }
+func (a adapter) Broken() bool                    { return a.w.isBroken() }
 func (a adapter) Failed() bool                    { return a.w.hasFailed() }
 func (a adapter) Stop()                           { a.w.status.stop() }
 func (a adapter) Go(f func())                     { a.w.body.Go(f) }

@@ -33,7 +33,7 @@ func (w *World) awaitReturns() {
 	sched.Enter()
 	engine := w.faults.chaos
 	isExcusing := w.supervisor.Excusing()
-	isDue := !w.hasFailed() && (isExcusing || engine != nil || w.checker.HasChecks())
+	isDue := !w.isBroken() && (isExcusing || engine != nil || w.checker.HasChecks())
 	mustHeal := isDue && isExcusing && engine.Running()
 	sched.Leave()
 	if mustHeal {

@@ -140,6 +140,9 @@ func (f *Failure) HideSecrets() {
 	}
 }
 
+// EndsProcess reports whether the failure is an exit, or a panic that nothing has recovered.
+func (f *Failure) EndsProcess() bool { return f.Kind == EarlyExit || f.Kind == Panic && !f.Recovered }
+
 // IsSpin reports whether the failure is that of a goroutine without a scheduling point.
 func (f *Failure) IsSpin() bool { return f.Kind == Runaway && f.Name == Spin }
 

@@ -43,14 +43,18 @@ func (f *Failure) Origin() Frame {
 	return f.Place
 }
 
-// closure matches what the compiler and dstrewrite add to the name of a declared function.
-var closure = regexp.MustCompile(`\.(func|gowrap|deferwrap)?\d+\b|-range\d+|#.*`)
+// closure matches the end of the name of a closure, and the declared function before that. The compiler
+// prefixes both with the name of any function into which it has inlined that one.
+var closure = regexp.MustCompile(`((?:\(\*[^()]+\)\.)?[^.]+?(?:\[\.\.\.\])?)(?:\.(?:func|gowrap|deferwrap)?\d+|-range\d+)+$`)
 
 // Declaration is like [Frame.Func], but gives a closure the name of the function around it.
 func (f Frame) Declaration() string {
-	name := f.Func()
-	pkg, _, _ := strings.Cut(name, ".")
-	return pkg + closure.ReplaceAllString(name[len(pkg):], "")
+	name, _, _ := strings.Cut(f.Func(), "#") // which marks the copy in another program
+	pkg, rest, _ := strings.Cut(name, ".")
+	if m := closure.FindStringSubmatch(rest); m != nil {
+		return pkg + "." + m[1]
+	}
+	return name
 }
 
 // A Violation is an error of an oracle.

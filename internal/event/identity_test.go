@@ -8,13 +8,18 @@ import (
 
 func TestDeclaration(t *testing.T) {
 	for function, want := range map[string]string{
-		"example.com/m/shop.Begin":             "shop.Begin",
-		"example.com/m/shop.(*DB).Get.func2.1": "shop.(*DB).Get",
-		"example.com/m/shop.serve.gowrap1":     "shop.serve",
-		"example.com/m/shop.serve.deferwrap1":  "shop.serve",
-		"example.com/m/shop.scan-range1.func1": "shop.scan",
-		"example.com/m/v2.sha256Of":            "m.sha256Of",
-		"example.com/m/s3.func1st":             "s3.func1st",
+		"example.com/m/shop.Begin":                       "shop.Begin",
+		"example.com/m/shop.(*DB).Get.func2.1":           "shop.(*DB).Get",
+		"example.com/m/shop.serve.gowrap1":               "shop.serve",
+		"example.com/m/shop.serve.deferwrap1":            "shop.serve",
+		"example.com/m/shop.scan-range1.func1":           "shop.scan",
+		"example.com/m/shop.Run.func1.Run.func1.3.func5": "shop.Run",
+		"example.com/m/shop.Run.func1.(*DB).Get.func2":   "shop.(*DB).Get",
+		"example.com/m/shop.Run.serve.1":                 "shop.serve",
+		"example.com/m/shop.(*Pool[...]).Get.func1":      "shop.(*Pool[...]).Get",
+		"example.com/m/shop.Map[...].func1":              "shop.Map[...]",
+		"example.com/m/v2.sha256Of":                      "m.sha256Of",
+		"example.com/m/s3.func1st":                       "s3.func1st",
 	} {
 		if got := (Frame{Function: function}).Declaration(); got != want {
 			t.Errorf("%s: got %q, want %q", function, got, want)

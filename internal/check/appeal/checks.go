@@ -78,9 +78,15 @@ func finalizers(h *hearing) *trial.Input {
 // repetitionByNoLeaks lets a failure in the repetitions of the workload stand, unless they have exceeded a
 // limit, or had faults that the test does not expect then.
 func repetitionByNoLeaks(h *hearing) *trial.Input {
-	i := slices.IndexFunc(h.run.failures, func(f event.Failure) bool { return f.Kind != event.Leak }) // they go on after a leak
 	repetition := h.run.Checks.RepeatedAt
-	if !h.run.failed || i < 0 || repetition == 0 || h.run.failures[i].At < repetition {
+	if !h.run.failed || repetition == 0 {
+		return nil
+	}
+	i := slices.IndexFunc(h.run.failures, func(f event.Failure) bool { // they go on after other failures
+		hasCheck := func(g event.Failure) bool { return g.At < repetition && cause.Of(&g).Check() == cause.Of(&f).Check() }
+		return f.Kind != event.Leak && !slices.ContainsFunc(h.run.failures, hasCheck)
+	})
+	if i < 0 {
 		return nil
 	}
 	f, terms := &h.run.failures[i], h.in.Terms

@@ -34,7 +34,7 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		}
 		before, found := l.census(), len(l.found)
 		works := r.repeat(slices.Concat(suspects, classesOf(stored)))
-		if l.hasFailed() { // the trends say nothing about a service that has panicked
+		if l.isBroken() { // the trends say nothing about a service that has panicked
 			return
 		}
 		if !works {
@@ -134,10 +134,10 @@ func (l *leakCheck) startOver(trends map[leaks.Class]leaks.Trend, levels leaks.L
 	}
 }
 
-func (l *leakCheck) hasFailed() bool {
+func (l *leakCheck) isBroken() bool {
 	sched.Enter()
 	defer sched.Leave()
-	return l.w.Failed()
+	return l.w.Broken()
 }
 
 // hurriedRepetitions is how many repetitions of a large run limit the wait that follows them. Most pools

@@ -33,7 +33,7 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	sched.Enter()
 	defer sched.Leave()
 	w, r := l.w, &repetitions{leakCheck: l}
-	if w.terms.NoRepetitions || w.Failed() {
+	if w.terms.NoRepetitions || w.Broken() {
 		return nil
 	}
 	// A workload that ended before the warm-up has left nothing, and one that is active goes on by itself.

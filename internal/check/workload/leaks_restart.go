@@ -47,7 +47,7 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 			restarted = append(restarted, c.Host)
 			l.restart(c.Host)
 		}
-		if !l.hasFailed() && l.isNeedless(g, files) {
+		if !l.isBroken() && l.isNeedless(g, files) {
 			g.Count = len(files)
 			l.reportGrowth(g)
 		}

@@ -31,7 +31,8 @@ type World interface {
 	Blame(f event.Failure, goroutine uint32) event.Failure
 	Fail(event.Failure)
 	Failed() bool
-	Stop() // ends the world after a failure
+	Broken() bool // a process has failed
+	Stop()        // ends the world after a failure
 	Probe(site trial.Site, ok bool)
 }
 

@@ -50,7 +50,7 @@ func (c Cause) isElsewhere(d Cause) bool {
 
 // PlainWords returns the symptom's text without the fields that may be values.
 func (s Symptom) PlainWords() string {
-	return strings.TrimSpace(strings.Join(slices.DeleteFunc(fields(s.words()), mayBeValue), ""))
+	return strings.Join(plainWords(s.words()), " ")
 }
 
 // Fingerprint returns a text for the tools that can only test causes for equality. It has no line, and the

@@ -56,11 +56,12 @@ func MessagesOf(examples []Example, selected func(Example) bool) *Messages {
 func (m *Messages) Add(x Example) (isNew bool) {
 	x.Times = max(x.Times, 1)
 	isNew = m.first.Add(x.words(), x.Times)
-	isNew = m.further.add(x.More, x.Times, ManyForms) || isNew
+	isNew = m.further.Add(x.More, x.Times) || isNew
 	i := slices.IndexFunc(m.Examples, func(old Example) bool { return old.Symptom == x.Symptom })
 	if i < 0 && !isNew {
 		i = slices.IndexFunc(m.Examples, func(old Example) bool {
-			return old.Identity == x.Identity && old.Place == x.Place && (Alike(old.words(), x.words()) || len(m.first.forms) > mostWordings)
+			isAtLine := old.Identity == x.Identity && old.Place == x.Place
+			return isAtLine && m.first.groups(old.words(), x.words()) && m.further.groups(old.More, x.More)
 		})
 	}
 	if i < 0 {
@@ -90,19 +91,20 @@ func (m *Messages) Has(s Symptom) bool {
 // A few messages cannot show which those are, so it lists them all.
 func (m *Messages) Others(shown Symptom) []string {
 	const few = 3
+	hasMany := len(m.Examples) > few
 	class := func(s Symptom) Symptom {
-		if len(m.Examples) > few {
+		if hasMany {
 			s.Text, s.More = m.first.Class(s.Text), m.further.Class(s.More)
-		}
-		if len(m.Examples) > few && m.further.varies() {
-			s.More = ""
 		}
 		return s
 	}
 	listed := []Symptom{class(shown)}
 	var messages []string
 	for _, x := range m.Examples {
-		if c := class(x.Symptom); x.Message != "" && !slices.Contains(listed, c) {
+		c := class(x.Symptom)
+		hasText := func(s Symptom) bool { return s.Place == c.Place && s.Text == c.Text }
+		isChance := hasMany && x.Times == 1 && m.further.varies() && slices.ContainsFunc(listed, hasText)
+		if x.Message != "" && !isChance && !slices.Contains(listed, c) {
 			listed = append(listed, c)
 			messages = append(messages, x.Message)
 		}
@@ -134,9 +136,9 @@ func (m *Messages) pattern(others []Example) string {
 	var further string
 	switch {
 	case m.further.varies():
-		further = "(; .*)?"
+		further = ".*"
 	case slices.ContainsFunc(m.Examples, func(x Example) bool { return x.More != "" }):
-		further = "(; " + m.further.pattern() + ")?"
+		further = "(" + m.further.pattern() + ")?"
 	}
 	var places []string
 	for _, x := range m.Examples {
@@ -161,7 +163,8 @@ func (m *Messages) wordPatterns() []string {
 	const mostListed = 3
 	var shared []string
 	for word := range strings.FieldsSeq(m.Examples[0].Text) {
-		lacksWord := func(x Example) bool { return !slices.Contains(strings.Fields(x.Text), word) }
+		word = strings.TrimSuffix(word, ":")
+		lacksWord := func(x Example) bool { return !strings.Contains(x.Text, word) }
 		if !slices.ContainsFunc(m.Examples, lacksWord) {
 			shared = append(shared, regexp.QuoteMeta(word))
 		}

@@ -73,7 +73,7 @@ func (r *Requirements) endsLike(s *Requirements) bool {
 
 // HasError reports whether the failure ends in an error, apart from its values. See [LastError].
 func (r *Requirements) HasError(lastError string) bool {
-	return r.Error != "" && Alike(r.Error, lastError)
+	return r.Error != "" && slices.Equal(plainWords(r.Error), plainWords(lastError))
 }
 
 // IsSpecific reports whether other failures with the same error probably have this cause too.

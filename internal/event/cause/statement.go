@@ -88,11 +88,11 @@ func Summary(message string) string {
 // comes with the clauses that wrap it. It returns "" if there is none.
 func LastError(f *event.Failure) string {
 	const fewestWords = 4
-	clauses := strings.Split(Of(f).Text, ": ")
-	for i := len(clauses) - 1; i >= 0 && f.Text != ""; i-- {
+	clauses := strings.Split(statement(f.Text)[0], ": ")
+	for i := len(clauses) - 1; i >= 0; i-- {
 		last := strings.Join(clauses[i:], ": ")
 		isWrapped := i > 0 || f.Kind != event.FailedCheck
-		if isWrapped && len(slices.DeleteFunc(fields(last), mayBeValue)) >= fewestWords {
+		if isWrapped && len(plainWords(last)) >= fewestWords {
 			return last
 		}
 	}

@@ -3,6 +3,7 @@ package cause
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
@@ -12,8 +13,8 @@ import (
 type Symptom struct {
 	event.Identity
 	Place event.Frame `json:"place,omitzero"` // without its directory, so that it is the same in every checkout
-	Text  string      `json:"text,omitempty"` // the first line of [event.Failure.Text]
-	More  string      `json:"more,omitempty"` // its further lines that say what went wrong
+	Text  string      `json:"text,omitempty"` // the first line of [event.Failure.Text], up to what is incidental
+	More  string      `json:"more,omitempty"` // the rest, and its further lines that say what went wrong
 
 	// Wording stands for Text in the results of release 74d43e0e and earlier ones. It lacks all numbers.
 	Wording string `json:"wording,omitempty"`
@@ -28,8 +29,22 @@ func Of(f *event.Failure) Symptom {
 		return s // no text of the program says why
 	}
 	lines := statement(cmp.Or(f.Text, f.Name, f.Brief, f.Message))
-	s.Text, s.More = lines[0], strings.Join(lines[1:], "; ")
+	s.Text = withoutIncidental(lines[0])
+	lines[0] = lines[0][len(s.Text):]
+	s.More = strings.Join(lines, "; ")
 	return s
+}
+
+// incidental matches the end of a line that is chance in the failures of one bug: the error that Go's network
+// packages return for some fault, or a remark in parentheses.
+var incidental = regexp.MustCompile(`(^|: |")((dial|read|write) (tcp|udp)\d?[ :].*|[A-Z][a-z]+ \\?"https?://.*|` +
+	`rpc error: code = (Unavailable|DeadlineExceeded) .*|((unexpected )?EOF|context (deadline exceeded|canceled))(\\n)?"?)$| \([^()]*\)$`)
+
+func withoutIncidental(line string) string {
+	if at := incidental.FindStringIndex(line); at != nil {
+		return line[:at[0]]
+	}
+	return line
 }
 
 // IsSpin reports whether the failure is that of a loop that does not end.
@@ -57,10 +72,10 @@ func (s Symptom) Check() Symptom {
 	return check
 }
 
-// Essence returns as much of the symptom as [Symptom.Same] compares.
+// Essence returns as much of the symptom as it takes to recognize it.
 func (s Symptom) Essence() Symptom {
 	essence := s.Check()
-	if !s.isIdentified() {
+	if !s.IsNamed() {
 		essence.Text = s.Text
 	}
 	return essence
@@ -85,7 +100,7 @@ func (s Symptom) words() string { return cmp.Or(s.Wording, s.Text) }
 
 // Labels returns the texts that the patterns of [Pattern] are for: the function, perhaps its line, and the words.
 func (s Symptom) Labels() []string {
-	words := strings.TrimSuffix(s.Text+"; "+s.More, "; ")
+	words := s.Text + s.More
 	return []string{label(s.Function, "", words), label(s.Function, s.Place.String(), words)}
 }
 

@@ -45,6 +45,9 @@ func TestCauseOfMessages(t *testing.T) {
 		{"replicas differ: map[a:x b:y] and []", "replicas differ: map[] and [p q r]", true},
 		{"no index for 1, 2, 3 in shard 1", "no index for 4 in shard 2", true},
 		{"open /data/ab/cd: file exists", "open /data/ef: file exists", true},
+		{"GET /a: 502: dial tcp 10.0.0.1:80: connect: connection refused", `GET /b: 502: Get "http://origin/b": EOF`, true},
+		{"get k1: context deadline exceeded", "get k2: read tcp 10.0.0.2:1->10.0.0.1:80: i/o timeout", true},
+		{"missing effect: 1 is not present", "missing effect: 2 is not present (3 are missing in all)", true},
 		{"订单7丢失了", "订单12丢失了", true},
 		{"bad hash deadbeef\n    0.1s  get k1", "bad hash 12ab\n    0.2s  put k1\n    0.3s  delete k2 again\n3 others play no part", true},
 		{"states differ:\n  T{\n- \tOwner: \"ann\",\n+ \tActive: true,\n  }", "states differ:\n  []int{\n- \t1,\n  }", true},
@@ -57,7 +60,7 @@ func TestCauseOfMessages(t *testing.T) {
 
 		{"订单7丢失了", "订单7被重复扣款", false},
 		{"a job failed: unexpected EOF", "a job failed: its steps were replayed in another order", false},
-		{"get k1: connection refused", "get k2: context deadline exceeded", false},
+		{"get k1: checksum mismatch", "get k2: context deadline exceeded", false},
 		{"gave up; last error: no such host", "gave up; last error: bad checksum", false},
 		{"log:\n2026/01/01 00:00:01 ERROR the gauge is off", "log:\n2026/01/01 00:00:01 ERROR no payment came in", false},
 		{"audit failed:\nthe gauge is off", "audit failed:\na payment has been lost", false},
@@ -79,7 +82,7 @@ func TestFurtherErrorsAreKept(t *testing.T) {
 		"it fails\nmain.get()\n\t/m/a.go:1\ncaused by: bad token":       "caused by: bad token",
 		strings.Repeat("node 1 is behind\n", 40) + "it has two leaders": "it has two leaders",
 	} {
-		if got := Of(&event.Failure{Text: message}).More; got != want {
+		if got := Of(&event.Failure{Text: message}).More; got != "; "+want {
 			t.Errorf("%q: got %q, want %q", message, got, want)
 		}
 	}

@@ -72,6 +72,9 @@ func (t *Template) Has(text string) bool {
 	return known || len(t.forms) > mostWordings
 }
 
+// groups reports whether two texts that have been added count as one wording.
+func (t *Template) groups(a, b string) bool { return len(t.forms) > mostWordings || Alike(a, b) }
+
 // Class returns a value that is equal for the texts that differ only in words that vary. It holds until the
 // next call of Add.
 func (t *Template) Class(text string) string {

@@ -111,6 +111,17 @@ func mayBeValue(part string) bool {
 	return strings.ContainsFunc(part, func(c rune) bool { return unicode.IsDigit(c) || closers[c] != 0 })
 }
 
+// plainWords returns the fields of a text that have a letter, and cannot be values.
+func plainWords(text string) []string {
+	var words []string
+	for _, field := range fields(text) {
+		if !mayBeValue(field) && strings.ContainsFunc(field, unicode.IsLetter) {
+			words = append(words, strings.TrimSpace(field))
+		}
+	}
+	return words
+}
+
 // Alike reports whether two texts have one wording. They may differ in values, and in single words, which
 // may be names.
 func Alike(a, b string) bool { return a == b || alike(split(a), split(b)) }

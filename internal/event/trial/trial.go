@@ -257,8 +257,7 @@ func (o *Outcome) EndKnown() {
 	o.Known = len(o.Failures) == 0 && len(o.SetAside) > 0
 	endsRun := o.CutShort()
 	for _, f := range o.SetAside {
-		endsProcess := f.Kind == event.EarlyExit || f.Kind == event.Panic && !f.Recovered
-		if (endsRun || endsProcess) && !o.IsAccepted(f) {
+		if (endsRun || f.EndsProcess()) && !o.IsAccepted(f) {
 			o.obstacle = &f
 		}
 	}

@@ -56,9 +56,10 @@ func Compare(now, earlier *report.Overview) {
 type match struct {
 	row, old        *report.Row
 	check, oldCheck cause.Example
+	hadWords        bool // the earlier check had its words, apart from those that varied
 }
 
-// findMatches returns the matches of some rows, those with the nearest lines first.
+// findMatches returns the matches of some rows, the most likely first: those with their words, and then the nearest.
 func findMatches(rows, past []*report.Row) (list []match) {
 	for _, row := range rows {
 		for _, old := range past {
@@ -68,7 +69,13 @@ func findMatches(rows, past []*report.Row) (list []match) {
 			}
 		}
 	}
-	slices.SortStableFunc(list, func(a, b match) int { return cmp.Compare(a.distance(), b.distance()) })
+	doubt := func(m match) int {
+		if m.hadWords {
+			return m.distance()
+		}
+		return math.MaxInt32/2 + m.distance()
+	}
+	slices.SortStableFunc(list, func(a, b match) int { return cmp.Compare(doubt(a), doubt(b)) })
 	return list
 }
 
@@ -78,15 +85,30 @@ func (m match) distance() int {
 }
 
 func matchChecks(row, old *report.Row) (list []match) {
+	earlier := map[cause.Symptom]*cause.Messages{} // by check
+	for _, d := range old.Checks {
+		if earlier[d.Check()] == nil {
+			earlier[d.Check()] = new(cause.Messages)
+		}
+		earlier[d.Check()].Add(d)
+	}
 	for _, c := range row.Checks {
 		for _, d := range old.Checks {
-			if isOfReleasedHunt(old) {
-				d = asCheckOfSweep(d, old, c)
-			}
 			m := match{row: row, old: old, check: c, oldCheck: d}
-			if (c.Resembles(d.Symptom) || m.resemblesReleased()) && m.hasFaults() {
-				list = append(list, m)
+			if isOfReleasedHunt(old) {
+				m.oldCheck = asCheckOfSweep(d, old, c)
 			}
+			switch {
+			case !m.hasFaults():
+				continue
+			case m.resemblesReleased():
+				m.hadWords = m.hasReleasedMessage()
+			case c.Resembles(m.oldCheck.Symptom):
+				m.hadWords = earlier[d.Check()].Has(c.Symptom)
+			default:
+				continue
+			}
+			list = append(list, m)
 		}
 	}
 	return list
@@ -126,34 +148,26 @@ func withoutSecondLines(matches []match) []match {
 	})
 }
 
-// setTrend makes a row ongoing if each of its messages has occurred before. Fixed holds the seeds whose saved
+// setTrend makes a row ongoing if each of its messages has occurred before, and else puts a new one first. Fixed holds the seeds whose saved
 // failures had passed. One that fails again is new, since unlike a seed it cannot have passed by chance.
 func setTrend(row *report.Row, matches []match, fixed []uint64) {
-	row.Trend = report.New
-	regressed := func(r *report.Report) bool { return r.Saved != "" && slices.Contains(fixed, r.Seed) }
-	isNew := func(x cause.Example) bool {
-		asked := map[*report.Row]bool{}
-		hadWords := func(m match) bool {
-			isFirst := m.check == x && !asked[m.old]
-			asked[m.old] = asked[m.old] || isFirst
-			return isFirst && m.hadWords()
+	var fresh []string
+	for _, x := range row.Checks {
+		if x.Message != "" && !slices.ContainsFunc(matches, func(m match) bool { return m.check == x && m.hadWords }) {
+			fresh = append(fresh, x.Message)
 		}
-		return x.Message != "" && !slices.ContainsFunc(matches, hadWords)
 	}
-	if len(matches) == 0 || slices.ContainsFunc(row.Reports, regressed) || slices.ContainsFunc(row.Checks, isNew) {
+	regressed := func(r *report.Report) bool { return r.Saved != "" && slices.Contains(fixed, r.Seed) }
+	if len(matches) > 0 && len(fresh) == 0 && !slices.ContainsFunc(row.Reports, regressed) {
+		row.Trend = report.Ongoing
+		row.Earlier = float64(matches[0].old.Seeds) / float64(max(matches[0].old.Ran, 1))
 		return
 	}
-	row.Trend = report.Ongoing
-	row.Earlier = float64(matches[0].old.Seeds) / float64(max(matches[0].old.Ran, 1))
-}
-
-// hadWords reports whether the earlier row had the words of the check, apart from those that varied in it.
-func (m match) hadWords() bool {
-	if m.resemblesReleased() {
-		return m.hasReleasedMessage()
+	row.Trend = report.New
+	if slices.ContainsFunc(matches, func(m match) bool { return m.hadWords }) && len(fresh) > 0 { // the reader looks for what is new
+		others := slices.DeleteFunc(append([]string{row.Message}, row.Others...), func(message string) bool { return message == fresh[0] })
+		row.Message, row.Others = fresh[0], others
 	}
-	hasIdentity := func(x cause.Example) bool { return x.Identity == m.check.Identity }
-	return cause.MessagesOf(m.old.Checks, hasIdentity).Has(m.check.Symptom)
 }
 
 // inherit lets a row keep the earlier messages of its checks. A rare bug has one seed a night, and only several

@@ -82,6 +82,7 @@ func TestNewAndOngoing(t *testing.T) {
 		"a similar check elsewhere":   {rows{row(10, "the term went back")}, rows{row(40, "the index went back")}, trends{report.New}},
 		"a second line":               {rows{row(10, lost)}, rows{row(40, lost), row(12, lost)}, trends{report.New, report.Ongoing}},
 		"two moved lines":             {rows{row(10, lost), row(30, lost)}, rows{row(25, lost), row(45, lost)}, trends{report.Ongoing, report.Ongoing}},
+		"neighbors that have moved":   {rows{row(10, "want 5"), row(11, "want ann")}, rows{row(13, "want 5"), row(14, "want ann")}, trends{report.Ongoing, report.Ongoing}},
 		"a second wording":            {rows{row(10, "put but absent")}, rows{row(10, "deleted but present"), row(10, "put but absent")}, trends{report.New, report.Ongoing}},
 		"other faults":                {rows{requiring(point.Crashes, row(10, lost))}, rows{requiring(point.DiskErrors, row(10, lost))}, trends{report.New}},
 		"similar faults":              {rows{requiring(point.Pauses, row(10, lost))}, rows{requiring(point.Partitions, row(10, lost))}, trends{report.Ongoing}},

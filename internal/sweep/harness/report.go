@@ -75,7 +75,7 @@ func (rp *reporter) newReport(r *run) *report.Report {
 		rep.Notes = append(rep.Notes, r.note)
 	}
 	replayed := r.file != nil && !r.searched
-	if replayed && !r.file.Describes(&rep.Failures[0]) {
+	if replayed && !r.file.Repeats(&rep.Failures[0]) {
 		rep.Notes = append(rep.Notes, r.file.Path+" was saved for another failure, or for another wording of this one")
 	}
 	if replayed && changedBinaries(r.file, r.out) != "" {

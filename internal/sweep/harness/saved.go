@@ -48,7 +48,7 @@ func (rg *regressions) focusOnSaved(r *run) *run {
 	if r.file == nil {
 		return r
 	}
-	i := slices.IndexFunc(r.out.Failures, func(f event.Failure) bool { return r.file.Describes(&f) })
+	i := slices.IndexFunc(r.out.Failures, func(f event.Failure) bool { return r.file.Repeats(&f) })
 	if i <= 0 {
 		return r
 	}
@@ -92,7 +92,7 @@ func (rg *regressions) save(r *run, rep *report.Report, d *diagnose.Result, wors
 		return rg.refine(r, rep, d, r.file, shrink.Size(r.out.Summary().Decisions))
 	case r.file.Holds(failure) && rg.replacesFile(r.input):
 		return rg.saveAnew(r, rep, d)
-	case !r.searched && r.file.Describes(failure), slices.ContainsFunc(rg.onDisk(), holding(failure)):
+	case !r.searched && r.file.Repeats(failure), slices.ContainsFunc(rg.onDisk(), holding(failure)):
 		return nil
 	}
 	f := saved.New(rg.test, r.Seed)

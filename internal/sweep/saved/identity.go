@@ -19,6 +19,13 @@ func (s *Failure) Describes(f *event.Failure) bool {
 	return f.Matches(s.hasMessage) || f.Displaced != nil && f.Displaced.Matches(s.hasMessage)
 }
 
+// Repeats reports whether a failure of the file's own run is the one that it was saved for. That run has the
+// same values as ever, which tells a statement that has moved from a similar one in its function.
+func (s *Failure) Repeats(f *event.Failure) bool {
+	hasWords := s.Symptom.Kind == "" || s.Symptom.Text == cause.Of(f).Text
+	return s.Holds(f) || s.Describes(f) && hasWords
+}
+
 // Holds reports whether the file has surely been saved for a failure, so that a run with that may replace it.
 func (s *Failure) Holds(f *event.Failure) bool {
 	if s.Symptom.Kind != "" {

@@ -65,6 +65,13 @@ var identityBodies = map[string]func(*testing.T, *dst.World){
 	"errors": func(t *testing.T, w *dst.World) {
 		t.Error(fmt.Errorf([]string{"订单%d丢失了", "订单%d被重复扣款"}[w.Seed()%2], w.Seed()))
 	},
+	"assertions": func(t *testing.T, _ *dst.World) {
+		if os.Getenv("WRONG") == "total" {
+			t.Error("not equal: expected 5")
+		} else {
+			t.Error("not equal: expected ann")
+		}
+	},
 	"guarantees": func(_ *testing.T, w *dst.World) {
 		effects := oracle.NewEffects[uint64](oracle.ExactlyOnce)
 		_ = effects.Request(w.Seed(), func() error { return nil })
@@ -152,6 +159,14 @@ func TestSearchKeepsTheFileOfAnotherBug(t *testing.T) {
 	}
 }
 
+func TestAnotherStatementOfTheFunctionGetsItsOwnFile(t *testing.T) {
+	p := newProject(t, "identity")
+	p.run("BODY=assertions", "WRONG=total", "-dst.seed=1").Has(t, "expected 5")
+	p.run("BODY=assertions", "WRONG=name", "-dst.seeds=kept").Has(t, "was saved for another failure")
+	child.Result{Out: p.read("testdata/dst/TestChild/1")}.Says(t, "expected 5")
+	child.Result{Out: p.read("testdata/dst/TestChild/1-2")}.Says(t, "expected ann")
+}
+
 func TestRunsAtOnceSaveAFailureOnce(t *testing.T) {
 	p := newProject(t, "two panics")
 	var runs sync.WaitGroup
@@ -173,10 +188,11 @@ func TestFaultThatOnlyPreventsAnotherFailureIsNotRequired(t *testing.T) {
 func eventuallyAndLeak(w *dst.World) {
 	api := w.Host("api", serveNothing).WaitTCP(80)
 	closed, leaks := false, os.Getenv("LEAK") != ""
+	never := make(chan int)
 	defer func() { closed = true }()
 	clients := w.Host("client").Clients(dst.Workload{Until: time.Second, Checks: dst.AllChecks}, dst.Op{Name: "call", Do: func(context.Context, dst.Call) error {
 		if leaks {
-			go func() { <-make(chan int) }()
+			go func() { <-never }() // only its growth shows that this leaks
 		}
 		if closed || !api.Running() {
 			return errors.New("it is closed")
