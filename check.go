@@ -256,7 +256,8 @@ func (c *checks) watchOvertime(end time.Duration, failure func() event.Failure) 
 	var poll fire
 	poll = func() {
 		switch {
-		case p.Dead(), hook.Of(w.sw).Deadlocked(w.sw): // the report of a deadlock has all stacks
+		case p.Dead(), w.status.givenUp:
+		case hook.Of(w.sw).Deadlocked(w.sw): // the report of a deadlock has all stacks
 		case w.sw.Elapsed()-end < limit.TCPGivesUp && !w.waits.awaitsOpen(goroutine):
 			w.sw.Schedule(&timer, w.sw.Now()+int64(time.Second), poll)
 		default:
@@ -291,7 +292,7 @@ func (w *World) within(name string, d time.Duration, f func()) {
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()
 	w.sw.Schedule(&timer, w.sw.Now()+int64(min(max(d, 0), longestWait)), fire(func() {
-		if !p.Dead() {
+		if !p.Dead() && !w.status.givenUp {
 			w.status.fail(adapter{w}.Blame(failure, goroutine))
 			w.status.stop()
 		}

@@ -84,7 +84,14 @@ func (m *Messages) AddAll(examples []Example) {
 
 // Has reports whether the words of a symptom have occurred, apart from those that vary.
 func (m *Messages) Has(s Symptom) bool {
-	return m.first.Has(s.words()) && (s.More == "" || m.further.varies() || m.further.Has(s.More))
+	isChance := m.further.varies() || networkError.MatchString(s.More) && m.networkErrorsVary()
+	return m.first.Has(s.words()) && (s.More == "" || isChance || m.further.Has(s.More))
+}
+
+// networkErrorsVary reports whether the failures have had several, so that their bug passes on that of any fault.
+func (m *Messages) networkErrorsVary() bool {
+	isOther := func(f *form) bool { return !networkError.MatchString(strings.Join(f.parts, "")) }
+	return len(slices.DeleteFunc(slices.Clone(m.further.forms), isOther)) > 1
 }
 
 // Others returns the messages that differ from a symptom, and from each other, in more than words that vary.
@@ -135,7 +142,7 @@ func Pattern(own, others []Example) string {
 func (m *Messages) pattern(others []Example) string {
 	var further string
 	switch {
-	case m.further.varies():
+	case m.further.varies() || m.networkErrorsVary():
 		further = ".*"
 	case slices.ContainsFunc(m.Examples, func(x Example) bool { return x.More != "" }):
 		further = "(" + m.further.pattern() + ")?"

@@ -65,6 +65,8 @@ func TestOnlyAWordThatHasVariedMayDiffer(t *testing.T) {
 		"another sentence like that": {numbered(9, "订单%d丢失了"), "订单7被重复扣款", false},
 		"a further error":            {often("ann is absent"), "ann is absent\nthe index went back", false},
 		"one error less":             {often("ann is absent\nthe index went back"), "ann is absent", true},
+		"one network error":          {often("get: EOF"), "get: context deadline exceeded", false},
+		"several":                    {often("get: EOF", "get: context canceled"), "get: context deadline exceeded", true},
 		"further lines that vary":    {logs, "it fails\nshutting down", true},
 	} {
 		now := examples(c.now)[0]

@@ -35,10 +35,14 @@ func Of(f *event.Failure) Symptom {
 	return s
 }
 
-// incidental matches the end of a line that is chance in the failures of one bug: the error that Go's network
-// packages return for some fault, or a remark in parentheses.
-var incidental = regexp.MustCompile(`(^|: |")((dial|read|write) (tcp|udp)\d?[ :].*|[A-Z][a-z]+ \\?"https?://.*|` +
-	`rpc error: code = (Unavailable|DeadlineExceeded) .*|((unexpected )?EOF|context (deadline exceeded|canceled))(\\n)?"?)$| \([^()]*\)$`)
+var (
+	// networkError matches the end of a line that has the error of Go's network packages for some fault.
+	networkError = regexp.MustCompile(`(^|: |")((dial|read|write) (tcp|udp)\d?[ :].*|[A-Z][a-z]+ \\?"https?://.*|` +
+		`rpc error: code = (Unavailable|DeadlineExceeded) .*|((unexpected )?EOF|context (deadline exceeded|canceled))(\\n)?"?)$`)
+
+	// incidental matches the end of a line that is chance among the failures of one bug.
+	incidental = regexp.MustCompile(networkError.String() + `| \([^()]*\)$`)
+)
 
 func withoutIncidental(line string) string {
 	if at := incidental.FindStringIndex(line); at != nil {

@@ -206,7 +206,7 @@ func eventuallyAndLeak(w *dst.World) {
 	if os.Getenv("ON_HOST") != "" {
 		w.Host("admin").Do(wait)
 	} else {
-		wait()
+		w.Within("the wait", 2*time.Minute, wait)
 	}
 	w.Failf("the body has gone on")
 	clients.Wait()
