@@ -168,7 +168,7 @@ func usualError(h *hearing) *trial.Input {
 	}
 	control := h.withoutFaults().Checks
 	classes := recovery.ClassesOf(h.run.Checks.Errors, control.Errors)
-	symptom := h.lasting().Symptom.Among(classes)
+	symptom := h.lasting().Among(classes)
 	switch isUsual := classes.Has(control.Errors, symptom.Error); {
 	case !isUsual && !control.Complete:
 		h.out.Note("Recovers compares errors with a run without faults, so the test must reach Clients.Wait in such a run; this one does not")

@@ -23,6 +23,7 @@ type Symptom struct {
 // Of returns the symptom of a failure.
 func Of(f *event.Failure) Symptom {
 	s := Symptom{Identity: f.Identity(), Place: f.Origin()}
+	s.Subject = strings.ToValidUTF8(s.Subject, "?") // or JSON would change it
 	s.Place.Function = ""
 	_, s.Place.File = path.Split(s.Place.File)
 	if isStuck := s.Kind == event.Hang || s.IsSpin(); isStuck && s.Function != "" {

@@ -2,7 +2,6 @@ package saved
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -31,7 +30,7 @@ import (
 //	dst saved failure 15
 //	# under 12 of 500 seeds
 //	# the message of the failure
-//	failure {"kind":"panic","function":"shop.Begin"}
+//	failure panic "shop.Begin" "" "shop.go" 13 "cannot begin"
 //	a line for each step of a point.Scenario
 //	chaos 2
 //	the lines of a sched.Plan
@@ -50,8 +49,9 @@ import (
 // and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 to 12, the
 // version is also the [generation.Generation] of the run. Version 13 adds "draw" lines to plans, and a
 // line "generation" for one before 12. Version 14 adds the line "listed calls", and a "call" line for each
-// call of a generated workload. Version 15 adds the line "failure", with a [cause.Symptom]. A file without
-// one is written as the oldest version from 4 on that can hold it. Any line may be or end with a comment.
+// call of a generated workload. Version 15 adds the line "failure", with the kind, function, subject, file,
+// line and text of a [cause.Symptom]. A file without one is written as the oldest version from 4 on that can
+// hold it. Any line may be or end with a comment.
 const (
 	version         = 15
 	callsVersion    = 14
@@ -65,6 +65,7 @@ const (
 	plainVersion    = 4
 	headerLine      = "dst saved failure %d"
 	rateLine        = "# under %d of %d seeds"
+	failureLine     = "failure %s %q %q %q %d %q"
 	failurePrefix   = "failure "
 	schedulePrefix  = "schedule "
 	profilePrefix   = "profile "
@@ -180,8 +181,9 @@ func (s *Failure) parse(content string) error {
 			s.Rate, kept = r, ""
 		case line == "":
 		case strings.HasPrefix(line, failurePrefix):
-			if err := json.Unmarshal([]byte(strings.TrimPrefix(line, failurePrefix)), &s.Symptom); err != nil {
-				return fmt.Errorf("line %d: expected the JSON object that dst has written, found %q; restore the line, or remove it", i+1, line)
+			c := &s.Symptom
+			if !scans(fmt.Sscanf(line, failureLine, &c.Kind, &c.Function, &c.Subject, &c.Place.File, &c.Place.Line, &c.Text)) {
+				return fmt.Errorf("line %d: expected the identity that dst has written, found %q; restore the line, or remove it", i+1, line)
 			}
 			kept = whole
 		case strings.HasPrefix(line, schedulePrefix):
@@ -359,9 +361,10 @@ func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mod
 	if err != nil {
 		return err
 	}
-	s.Plan, s.Scenario, s.Mode, s.Symptom = plan, scenario, mode, cause.Of(f).Essence()
-	symptom, _ := json.Marshal(s.Symptom) // plain data
-	s.body = comment(cause.Summary(f.Message)) + failurePrefix + string(symptom) + "\n"
+	c := cause.Of(f).Essence()
+	s.Plan, s.Scenario, s.Mode, s.Symptom = plan, scenario, mode, c
+	s.body = comment(cause.Summary(f.Message))
+	s.body += fmt.Sprintf(failureLine+"\n", c.Kind, c.Function, c.Subject, c.Place.File, c.Place.Line, c.Text)
 	if s.Version = s.currentVersion(); scenario != nil {
 		for _, step := range scenario.Steps {
 			s.body += step.String() + "\n"

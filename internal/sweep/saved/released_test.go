@@ -28,7 +28,7 @@ func TestReleasedFailuresAreReadWhole(t *testing.T) {
 				t.Fatalf("%s: %v", path, f.Err)
 			}
 			f.Path = filepath.Join(t.TempDir(), "1")
-			if err := f.Replace(f.Plan, f.Scenario, f.Mode, &event.Failure{Message: "message"}); err != nil {
+			if err := f.Replace(f.Plan, f.Scenario, f.Mode, &event.Failure{Kind: event.FailedCheck, Message: "message"}); err != nil {
 				t.Fatal(err)
 			}
 			written := contentLines(t, f.Path)
