@@ -41,16 +41,22 @@ type Classes struct {
 func ClassesOf(sets ...Errors) *Classes {
 	c := &Classes{templates: map[string]*cause.Template{}, known: map[Error]Error{}}
 	for _, set := range sets {
-		for _, e := range slices.SortedFunc(maps.Keys(set), func(a, b Error) int { return cmp.Compare(a.text, b.text) }) {
-			if c.templates[e.Op] == nil {
-				c.templates[e.Op] = new(cause.Template)
-			}
-			if !e.often {
-				c.templates[e.Op].Add(e.text, set[e])
-			}
-		}
+		c.Learn(set)
 	}
 	return c
+}
+
+// Learn adds further errors.
+func (c *Classes) Learn(set Errors) {
+	clear(c.known)
+	for _, e := range slices.SortedFunc(maps.Keys(set), func(a, b Error) int { return cmp.Compare(a.text, b.text) }) {
+		if c.templates[e.Op] == nil {
+			c.templates[e.Op] = new(cause.Template)
+		}
+		if !e.often {
+			c.templates[e.Op].Add(e.text, set[e])
+		}
+	}
 }
 
 // of returns a value that is equal for the errors of one class.
@@ -97,6 +103,7 @@ func (b Batch) tally(classes *Classes) (list []Symptom) {
 	for _, c := range b {
 		calls[c.Op]++
 	}
+	positions := map[Error]int{} // in list, by class
 	for _, sum := range []bool{false, true} {
 		for first, c := range b {
 			if !c.Failed {
@@ -104,8 +111,10 @@ func (b Batch) tally(classes *Classes) (list []Symptom) {
 			} else if sum {
 				c.Error = Error{Op: c.Op, often: true}
 			}
-			i := slices.IndexFunc(list, func(s Symptom) bool { return classes.of(s.Error) == classes.of(c.Error) })
-			if i < 0 {
+			class := classes.of(c.Error)
+			i, ok := positions[class]
+			if !ok {
+				positions[class] = len(list)
 				i, list = len(list), append(list, Symptom{Error: c.Error, First: first, Calls: calls[c.Op], classes: classes})
 			}
 			list[i].Failures++
@@ -123,7 +132,7 @@ func (b Batch) Symptoms(classes *Classes) []Symptom {
 // AddFrequent makes that symptom usual for the operations of which over a quarter of the calls fail.
 // The gap to a half leaves room for chance.
 func (b Batch) AddFrequent(usual Errors) {
-	for _, s := range b.tally(ClassesOf(usual)) {
+	for _, s := range b.tally(ClassesOf()) {
 		if s.often && 4*s.Failures > s.Calls {
 			usual[s.Error] = 1
 		}

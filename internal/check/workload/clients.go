@@ -61,13 +61,14 @@ type Clients struct {
 	goodTurns, badTurns int // see count
 	progress            progress
 
-	narrowed  bool            // the subset has replaced ops
-	counted   bool            // the test has called Succeeded for an operation outside the subset
-	minimized bool            // a turn was dropped
-	noted     int             // the last round of notePools
-	inFlight  int             // operations that a client waits for
-	errors    recovery.Errors // of all attempts, if the workload has the check Recovers
-	usual     recovery.Errors // those that have preceded the first fault
+	narrowed  bool              // the subset has replaced ops
+	counted   bool              // the test has called Succeeded for an operation outside the subset
+	minimized bool              // a turn was dropped
+	noted     int               // the last round of notePools
+	inFlight  int               // operations that a client waits for
+	classes   *recovery.Classes // of the errors of all attempts, if the workload has the check Recovers
+	errors    recovery.Errors   // those that it has yet to learn
+	usual     recovery.Errors   // those that have preceded the first fault
 
 	lastID    int        // the highest so far
 	abandoned []*attempt // that a client has given up on
@@ -94,6 +95,7 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 	w.workloads = append(w.workloads, c)
 	c.number, c.errors, c.usual = uint64(len(w.workloads)), recovery.Errors{}, recovery.Errors{}
 	maps.Copy(c.usual, w.terms.Usual)
+	c.classes = recovery.ClassesOf(w.terms.Usual)
 	if c.subset = c.drawSubset(); c.number == 1 {
 		w.facts.Errors = recovery.Errors{}
 	}

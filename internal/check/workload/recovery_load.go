@@ -118,7 +118,9 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		if !first {
 			batch.AddFrequent(w.facts.Errors)
 		}
-		lasting = batch.Symptoms(recovery.ClassesOf(c.errors, w.terms.Usual))
+		c.classes.Learn(c.errors)
+		clear(c.errors)
+		lasting = batch.Symptoms(c.classes)
 		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Lasting(c.usual, earlier) })
 		lasting = slices.DeleteFunc(lasting, known)
 		recursRarely := !first && slices.ContainsFunc(lasting, isInfrequent)

@@ -90,7 +90,7 @@ func (m *Messages) Has(s Symptom) bool {
 
 // networkErrorsVary reports whether the failures have had several, so that their bug passes on that of any fault.
 func (m *Messages) networkErrorsVary() bool {
-	isOther := func(f *form) bool { return !networkError.MatchString(strings.Join(f.parts, "")) }
+	isOther := func(f *form) bool { return !networkError.MatchString(f.text) }
 	return len(slices.DeleteFunc(slices.Clone(m.further.forms), isOther)) > 1
 }
 

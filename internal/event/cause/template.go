@@ -21,7 +21,8 @@ type slot struct {
 
 // A form is a word, or a sequence of parts, each of which has a slot.
 type form struct {
-	parts []string // of its first text
+	text  string // the first that it has had
+	parts []string
 	slots []slot
 }
 
@@ -39,8 +40,13 @@ func (s *slot) varies() bool {
 	return n > ManyForms || 0 < s.count && s.count < n*n
 }
 
-func (s *slot) find(parts []string) int {
-	return slices.IndexFunc(s.forms, func(f *form) bool { return alike(f.parts, parts) })
+// find returns the parts of a text, and the index of its form or -1.
+func (s *slot) find(text string) (parts []string, i int) {
+	if i := slices.IndexFunc(s.forms, func(f *form) bool { return f.text == text }); i >= 0 { // most words are constant
+		return s.forms[i].parts, i
+	}
+	parts = split(text)
+	return parts, slices.IndexFunc(s.forms, func(f *form) bool { return alike(f.parts, parts) })
 }
 
 // Add adds a text that has occurred n times. It reports whether the template has learned a form from it.
@@ -51,11 +57,10 @@ func (s *slot) add(text string, n, mostForms int) (isNew bool) {
 	if len(s.forms) > mostForms {
 		return false
 	}
-	parts := split(text)
-	i := s.find(parts)
+	parts, i := s.find(text)
 	if isNew = i < 0; isNew {
 		i = len(s.forms)
-		s.forms = append(s.forms, &form{parts: parts})
+		s.forms = append(s.forms, &form{text: text, parts: parts})
 		if len(parts) > 1 {
 			s.forms[i].slots = make([]slot, len(parts))
 		}
@@ -84,8 +89,7 @@ func (t *Template) Class(text string) string {
 
 // class also reports whether the slot has had all of the text's words that do not vary.
 func (s *slot) class(text string) (class string, known bool) {
-	parts := split(text)
-	i := s.find(parts)
+	parts, i := s.find(text)
 	if i < 0 {
 		return strconv.Quote(text), false
 	}
@@ -119,7 +123,7 @@ func anyOf(choices []string) string {
 
 func (f *form) pattern() string {
 	if f.slots == nil {
-		return regexp.QuoteMeta(strings.Join(f.parts, ""))
+		return regexp.QuoteMeta(f.text)
 	}
 	var pattern string
 	for i := range f.slots {

@@ -27,15 +27,18 @@ func split(text string) []string {
 // fields divides a text after each space outside quotes and brackets. Neighbors that may be values stay
 // together, so that lists of all lengths are one field.
 func fields(text string) []string {
-	var list []string
+	list := make([]string, 0, strings.Count(text, " ")+1)
+	afterValue := false
 	for text != "" {
 		field := text[:fieldLen(text)]
 		text = text[len(field):]
-		if last := len(list) - 1; last >= 0 && mayBeValue(field) && mayBeValue(list[last]) {
-			list[last] += field
+		isValue := mayBeValue(field)
+		if isValue && afterValue {
+			list[len(list)-1] += field
 		} else {
 			list = append(list, field)
 		}
+		afterValue = isValue
 	}
 	return list
 }
@@ -70,7 +73,9 @@ func wordLen(text string) int {
 	return end
 }
 
-func isAlphanumeric(c rune) bool { return unicode.In(c, unicode.Letter, unicode.Digit, unicode.Mark) }
+func isAlphanumeric(c rune) bool {
+	return unicode.IsLetter(c) || unicode.IsDigit(c) || c >= utf8.RuneSelf && unicode.IsMark(c)
+}
 
 // standsAlone reports whether a character counts as a word, since its script has no spaces.
 func standsAlone(c rune) bool {
@@ -78,14 +83,32 @@ func standsAlone(c rune) bool {
 		unicode.In(c, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar)
 }
 
-// closers holds the quotes and brackets.
-var closers = map[rune]rune{'"': '"', '\'': '\'', '`': '`', '(': ')', '[': ']', '{': '}', '“': '”', '「': '」', '（': '）'}
+// closerOf returns what closes a quote or a bracket, or 0 for any other character.
+func closerOf(c rune) rune {
+	switch c {
+	case '"', '\'', '`':
+		return c
+	case '(':
+		return ')'
+	case '[':
+		return ']'
+	case '{':
+		return '}'
+	case '“':
+		return '”'
+	case '「':
+		return '」'
+	case '（':
+		return '）'
+	}
+	return 0
+}
 
 // enclosedLen returns the length of the quotation or the brackets with which a text starts, or 0.
 func enclosedLen(text string) int {
 	opener, size := utf8.DecodeRuneInString(text)
-	closer, opens := closers[opener]
-	if !opens {
+	closer := closerOf(opener)
+	if closer == 0 {
 		return 0
 	}
 	depth, escaped := 1, false
@@ -108,7 +131,7 @@ func enclosedLen(text string) int {
 // mayBeValue reports whether a part has a digit, a quote or a bracket. That only helps to align two texts.
 // A [Template] decides by their differences whether the part varies.
 func mayBeValue(part string) bool {
-	return strings.ContainsFunc(part, func(c rune) bool { return unicode.IsDigit(c) || closers[c] != 0 })
+	return strings.ContainsFunc(part, func(c rune) bool { return unicode.IsDigit(c) || closerOf(c) != 0 })
 }
 
 // plainWords returns the fields of a text that have a letter, and cannot be values.
@@ -135,8 +158,7 @@ func alike(a, b []string) bool {
 	}
 	names, previous := 0, false
 	for i := range a {
-		areValues := mayBeValue(a[i]) && mayBeValue(b[i])
-		differs := a[i] != b[i] && !areValues
+		differs := a[i] != b[i] && (!mayBeValue(a[i]) || !mayBeValue(b[i]))
 		if differs && previous {
 			return false
 		}
