@@ -41,8 +41,8 @@ type Messages struct {
 	first, further Template
 }
 
-// MessagesOf returns the messages of the selected examples.
-func MessagesOf(examples []Example, selected func(Example) bool) *Messages {
+// messagesOf returns the messages of the selected examples.
+func messagesOf(examples []Example, selected func(Example) bool) *Messages {
 	m := new(Messages)
 	for _, x := range examples {
 		if selected(x) {
@@ -126,7 +126,7 @@ func Pattern(own, others []Example) string {
 	for len(own) > 0 {
 		check := own[0].Check()
 		isOfCheck := func(x Example) bool { return x.Check() == check }
-		pattern := MessagesOf(own, isOfCheck).pattern(others)
+		pattern := messagesOf(own, isOfCheck).pattern(others)
 		if pattern == "" {
 			return ""
 		}

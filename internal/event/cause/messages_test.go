@@ -74,7 +74,7 @@ func TestOnlyAWordThatHasVariedMayDiffer(t *testing.T) {
 		if got := m.Has(now.Symptom); got != c.want {
 			t.Errorf("%s: it has occurred before: got %t", name, got)
 		}
-		stored := MessagesOf(m.Examples, func(Example) bool { return true })
+		stored := messagesOf(m.Examples, func(Example) bool { return true })
 		if got := stored.Has(now.Symptom); got != c.want {
 			t.Errorf("%s: to judge by the examples alone: got %t", name, got)
 		}
