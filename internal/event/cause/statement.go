@@ -107,12 +107,13 @@ var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pi
 // reported. A wrong result, a leak or the panic of a host may be another bug.
 func IsConsequence(f, earlier *event.Failure) bool {
 	hostPanics := func(f *event.Failure) bool { return f.Kind == event.Panic && f.Host != "" }
+	showsOutage := func() bool { return outage.MatchString(Summary(f.Text)) }
 	switch {
 	case earlier.Kind == event.TimedOut: // a goroutine that is blocked has a place of its own
-		return f.Identity().Kind == event.TimedOut
+		return f.Identity().Kind == event.TimedOut && showsOutage()
 	case hostPanics(f) || !hostPanics(earlier) && earlier.Kind != event.EarlyExit:
 		return false
 	}
 	needsProcess := f.Kind == event.TimedOut || f.Kind == event.Panic
-	return needsProcess && !earlier.Recovered || outage.MatchString(Summary(f.Text))
+	return needsProcess && !earlier.Recovered || showsOutage()
 }

@@ -109,6 +109,7 @@ func init() {
 		})
 	}
 	child.Tests["eventually and a leak"] = func(t *testing.T) { dst.Run(t, eventuallyAndLeak, dst.Seeds(1)) }
+	child.Tests["two timeouts"] = func(t *testing.T) { dst.Run(t, twoTimeouts) }
 }
 
 var knownFlag = regexp.MustCompile(`set aside: .*'(-dst.known=.*)'`)
@@ -219,5 +220,31 @@ func TestChecksRunAfterAFailedEventually(t *testing.T) {
 		p.run(where, "LEAK=1", "DST_SHRINK=0").Has(t, "it agrees", "goroutine leak").HasNot(t, "the body has gone on")
 		p.run(where, known).Passes(t)
 		p.run(where, known, "DOWN=1").Passes(t)
+	}
+}
+
+// twoTimeouts has a service that loses an order in a crash, and then answers its clients with an error.
+func twoTimeouts(w *dst.World) {
+	w.Host("db", serveNothing).WaitTCP(80)
+	faults := w.Chaos(dst.Chaos{Kinds: dst.Crashes, Until: 5 * time.Second})
+	afterCrash := func(message string) error {
+		if faults.Count(dst.Crashes) > 0 {
+			return errors.New(message)
+		}
+		return nil
+	}
+	answer := os.Getenv("ERROR")
+	put := dst.Op{Name: "put", Do: func(context.Context, dst.Call) error { return afterCrash(answer) }}
+	w.Host("client").Clients(dst.Workload{Until: 5 * time.Second, Checks: dst.Recovers}, put)
+	faults.Wait()
+	w.Eventually("it has all orders", time.Minute, func() error { return afterCrash("order 7 is missing") })
+}
+
+func TestSecondTimeoutHasItsOwnRowUnlessItShowsAnOutage(t *testing.T) {
+	for message, rows := range map[string]int{"the index is corrupt": 2, "connection refused": 1} {
+		r := newProject(t, "two timeouts").run("ERROR="+message, "DST_SHRINK=0", "-dst.seeds=6").Has(t, "order 7 is missing", message)
+		if got := knownFlag.FindAllString(r.Out, -1); len(got) != rows {
+			t.Errorf("%s: got the rows %q, want %d", message, got, rows)
+		}
 	}
 }
