@@ -33,6 +33,8 @@ func (r running) Request() trial.Request { return *r.how }
 
 func (r running) Fatal(f event.Failure) { r.w.status.fatal(f) }
 
+func (r running) IsKnown(f event.Failure) bool { return r.w.out.IsKnown(f) }
+
 func (r running) Failing() event.Grade {
 	sched.EnterCall()
 	defer sched.LeaveCall()

@@ -279,6 +279,7 @@ func (h *Host) down() {
 	b.tasks = nil
 	if b.Verdict.Seed != life.Continues || b.End.ByItself() && b.End.Failed() { // its output is complete only now
 		b.Quote(h.lastOutput())
+		w.out.SilentExit = cmp.Or(w.out.SilentExit, b.SilentExit())
 	}
 	if h.onDown != nil {
 		h.onDown()

@@ -77,6 +77,8 @@ type Failure struct {
 	Name string `json:"name,omitempty"`
 	// Text is the part of Message that says what the program did, such as an error or the value of a panic.
 	Text string `json:"text,omitempty"`
+	// AfterExit says why a process has ended before the failure, if that is an outage and the exit is no failure itself.
+	AfterExit string `json:"exit,omitempty"`
 	// Brief, if set, is the part of Message that a hunt's baseline holds.
 	Brief string `json:"brief,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
@@ -135,7 +137,7 @@ func (f *Failure) HideSecrets() {
 	if hidden := set.Text(f.Message); hidden != f.Message {
 		f.Message, f.Unfiltered = hidden, f.Message
 	}
-	for _, text := range []*string{&f.Name, &f.Text, &f.Brief} {
+	for _, text := range []*string{&f.Name, &f.Text, &f.AfterExit, &f.Brief} {
 		*text = set.Text(*text)
 	}
 }

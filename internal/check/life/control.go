@@ -1,6 +1,10 @@
 package life
 
-import "github.com/dstkit/dst/internal/event/cause"
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/event/cause"
+)
 
 // Under Chaos, most processes with dependencies have an excuse. Whether it has needed that shows only in a control,
 // which is a run of the same seed without faults.
@@ -44,6 +48,18 @@ func (s *Supervisor) Exits() (exits Exits) {
 		}
 	}
 	return exits
+}
+
+// SilentExit returns why a finished process has failed, if no fault has provoked that and the seed goes on.
+// Otherwise it returns "".
+func (p *Process) SilentExit() string {
+	if p.Verdict.Seed != Continues || !slices.Contains(p.service.sup.unprovoked, p) {
+		return ""
+	}
+	if p.End.Cause != Exited {
+		return p.End.Text
+	}
+	return Status(p.End.Code, p.End.Signal) + ": " + p.output.Reason
 }
 
 // Rejected notes that the test has ended the run with a failure. If it has examined the exit of a host

@@ -103,17 +103,19 @@ func LastError(f *event.Failure) string {
 var outage = regexp.MustCompile(`(?i)connection (refused|reset|closed)|broken pipe|no route to host|unreachable|unavailable|` +
 	`timed out|i/o timeout|deadline exceeded|context canceled|closed network connection|\bEOF\b`)
 
+// ShowsOutage reports whether a failure has such an error.
+func ShowsOutage(f *event.Failure) bool { return outage.MatchString(Summary(f.Text)) }
+
 // IsConsequence reports whether a failure only shows the outage that an earlier one of its run has caused or
 // reported. A wrong result, a leak or the panic of a host may be another bug.
 func IsConsequence(f, earlier *event.Failure) bool {
 	hostPanics := func(f *event.Failure) bool { return f.Kind == event.Panic && f.Host != "" }
-	showsOutage := func() bool { return outage.MatchString(Summary(f.Text)) }
 	switch {
 	case earlier.Kind == event.TimedOut: // a goroutine that is blocked has a place of its own
-		return f.Identity().Kind == event.TimedOut && showsOutage()
+		return f.Identity().Kind == event.TimedOut && ShowsOutage(f)
 	case hostPanics(f) || !hostPanics(earlier) && earlier.Kind != event.EarlyExit:
 		return false
 	}
 	needsProcess := f.Kind == event.TimedOut || f.Kind == event.Panic
-	return needsProcess && !earlier.Recovered || showsOutage()
+	return needsProcess && !earlier.Recovered || ShowsOutage(f)
 }

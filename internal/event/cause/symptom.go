@@ -30,6 +30,9 @@ func Of(f *event.Failure) Symptom {
 		return s // no text of the program says why
 	}
 	lines := statement(cmp.Or(f.Text, f.Name, f.Brief, f.Message))
+	if f.AfterExit != "" { // all bugs that end a server look alike to its clients
+		lines[0] = statement(f.AfterExit)[0] + ": " + lines[0]
+	}
 	s.Text = withoutIncidental(lines[0])
 	lines[0] = lines[0][len(s.Text):]
 	s.More = strings.Join(lines, "; ")

@@ -116,6 +116,9 @@ type Running interface {
 	// Fatal fails the run with f and ends it, as World.Fatalf does.
 	Fatal(f event.Failure)
 
+	// IsKnown is like [Outcome.IsKnown].
+	IsKnown(f event.Failure) bool
+
 	// Failing records the blocked goroutines at the moment of a failure that is reported through
 	// package testing, and so reaches the outcome only later. It returns the grade of that failure.
 	Failing() event.Grade
@@ -156,6 +159,9 @@ type Outcome struct {
 	Focus    Focus
 	SetAside []event.Failure
 	obstacle *event.Failure // the last one that Focus has excluded, if it has ended the run or a process
+
+	// SilentExit says why a process has failed without a fault, if that does not fail the run. It is about the first.
+	SilentExit string
 
 	// Ignored holds the violations that oracles have returned to the test. They become failures unless
 	// the test has reported an error through testing.T, which only the harness sees.
@@ -203,7 +209,7 @@ func (o *Outcome) FailAt(f event.Failure) { o.Insert(len(o.Failures), f) }
 
 // Insert records a failure at f.At, and at an index of Failures.
 func (o *Outcome) Insert(index int, f event.Failure) {
-	if o.IsKnown(f) {
+	if f = o.withExit(f); o.IsKnown(f) {
 		if len(o.SetAside) < maxFailures {
 			o.SetAside = append(o.SetAside, f)
 		}
@@ -244,12 +250,22 @@ func (o *Outcome) addCause(f event.Failure) bool {
 }
 
 // IsKnown reports whether f is to be set aside. During the run it is called in kernel context.
-func (o *Outcome) IsKnown(f event.Failure) bool { return o.IsAccepted(f) || o.Focus.Excludes(&f) }
+func (o *Outcome) IsKnown(f event.Failure) bool {
+	return o.IsAccepted(f) || o.Focus.Excludes(new(o.withExit(f)))
+}
+
+// withExit returns f with the exit that may have caused it.
+func (o *Outcome) withExit(f event.Failure) event.Failure {
+	if o.SilentExit != "" && cause.ShowsOutage(&f) {
+		f.AfterExit = o.SilentExit
+	}
+	return f
+}
 
 // IsAccepted reports whether the test itself sets f aside.
 func (o *Outcome) IsAccepted(f event.Failure) bool {
 	endsSweep := o.Runaway && !o.Livelock
-	return o.Knows != nil && f.Kind != event.ToolError && !endsSweep && o.Knows(&f)
+	return o.Knows != nil && f.Kind != event.ToolError && !endsSweep && o.Knows(new(o.withExit(f)))
 }
 
 // EndKnown stops setting failures aside. If the run has no others, they become its failures.

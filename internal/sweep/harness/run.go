@@ -71,12 +71,12 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 	if rn.opts.Known != nil {
 		req.Known = rn.opts.known
 	}
-	log.known, log.focus = req.Known, req.Focus
+	log.known = req.Known
 	starting := req.Starting
 	req.Starting = func(r trial.Running) {
 		if log.run != nil { // the world starts again, and its first attempt does not count
 			rn.state.rewind(status{logged: before.logged})
-			log = tap{known: log.known, focus: log.focus}
+			log = tap{known: log.known}
 		}
 		if log.run = r; starting != nil {
 			starting(r)

@@ -18,8 +18,7 @@ import (
 type tap struct {
 	run    trial.Running
 	known  func(*event.Failure) bool // or nil
-	focus  trial.Focus
-	held   [][]byte // lines that have yet to be printed
+	held   [][]byte                  // lines that have yet to be printed
 	errors []loggedError
 	open   bool // the last error may have more lines
 	count  int  // the errors that are not known
@@ -80,13 +79,9 @@ func (t *tap) note(line []byte, now time.Duration) {
 
 // mayBeSetAside judges an error by its first line.
 func (t *tap) mayBeSetAside(e *loggedError) bool {
-	if t.known == nil && !t.focus.Alone {
-		return false
-	}
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	f := e.failure()
-	return t.known != nil && t.known(&f) || t.focus.Excludes(&f)
+	return t.run.IsKnown(e.failure())
 }
 
 // callsError reports whether a stack is logging the message of a failure.
