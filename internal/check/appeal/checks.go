@@ -45,8 +45,11 @@ func usualTraffic(h *hearing) *trial.Input {
 func stopOrder(h *hearing) *trial.Input {
 	f, terms := h.artifact()
 	stop, earlier := h.run.Checks.FailedStop, h.run.Checks.Stopped
-	failsByStop := f != nil && stop != nil && f.Host == stop.Host && f.Kind == stop.Kind && f.Place == stop.Place
-	if !failsByStop || len(earlier) == 0 {
+	if f == nil || stop == nil || len(earlier) == 0 {
+		return nil
+	}
+	failsByStop := f.Host == stop.Host && f.Kind == stop.Kind && f.Place == stop.Place
+	if !failsByStop {
 		return nil
 	}
 	control := h.in
@@ -83,7 +86,7 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 		return nil
 	}
 	i := slices.IndexFunc(h.run.failures, func(f event.Failure) bool { // they go on after other failures
-		hasCheck := func(g event.Failure) bool { return g.At < repetition && cause.Of(&g).Check() == cause.Of(&f).Check() }
+		hasCheck := func(g event.Failure) bool { return g.At < repetition && sameCheck(f, g) }
 		return f.Kind != event.Leak && !slices.ContainsFunc(h.run.failures, hasCheck)
 	})
 	if i < 0 {
@@ -234,8 +237,10 @@ func (h *hearing) consultOperations(terms trial.Terms) evidence {
 
 // has reports whether the run has a failure of the same check as f.
 func (e evidence) has(f event.Failure) bool {
-	return slices.ContainsFunc(e.failures, func(g event.Failure) bool { return cause.Of(&g).Check() == cause.Of(&f).Check() })
+	return slices.ContainsFunc(e.failures, func(g event.Failure) bool { return sameCheck(f, g) })
 }
+
+func sameCheck(f, g event.Failure) bool { return cause.Of(&f).Check() == cause.Of(&g).Check() }
 
 // stalled reports whether the first failure is a lack of progress.
 func (e evidence) stalled() bool { return e.failed && isStall(&e.failures[0]) }

@@ -151,8 +151,10 @@ func (r *Resource) holdsUp(other *Resource) bool {
 		return waiter.Holder == g.Number || waiter.Holder == g.Holder
 	case waiter.Lost && !g.Lost: // or else g could wake it
 		return false
-	case waiter.Parent == g.Number: // it waits for g's signal, unless it was lost by a call that has returned
-		return r.Blocked != "" && !joins(g, waiter) && !other.Locking() && (!waiter.Lost || isWithin(g, waiter.Creator))
+	case waiter.Parent == g.Number:
+		awaitsSignal := !joins(g, waiter) && !other.Locking()
+		isAbandoned := waiter.Lost && !isWithin(g, waiter.Creator) // by a call that has returned
+		return r.Blocked != "" && awaitsSignal && !isAbandoned
 	case r.awaited != nil && areSiblings(g, waiter): // as the write loop beside a read loop
 		if waiter.Creator.Function == g.Creator.Function || !waiter.Creator.InMainModule() {
 			return true
@@ -164,7 +166,10 @@ func (r *Resource) holdsUp(other *Resource) bool {
 // joins reports whether a goroutine waits for the end or the result of a worker.
 func joins(g, worker *inventory.Goroutine) bool {
 	isChild := worker.Parent == g.Number
-	if !isChild && !areSiblings(g, worker) || g.Lost && !worker.Lost {
+	if !isChild && !areSiblings(g, worker) {
+		return false
+	}
+	if g.Lost && !worker.Lost { // or else the worker could wake it
 		return false
 	}
 	receives := g.State == "chan receive" || g.State == "select"

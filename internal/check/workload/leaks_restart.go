@@ -59,9 +59,10 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 func (l *leakCheck) isNeedless(g growth, files []*leaks.Resource) bool {
 	sched.Enter()
 	defer sched.Leave()
+	origin := g.Origin()
 	var own, others []*leaks.Resource
 	for _, r := range files {
-		if r.Origin().Is(g.Origin()) {
+		if r.Origin().Is(origin) {
 			own = append(own, r)
 		} else {
 			others = append(others, r)

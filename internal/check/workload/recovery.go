@@ -92,7 +92,8 @@ func (c *Clients) failureOf(a *attempt, predicate string) event.Failure {
 	sched.Enter()
 	defer sched.Leave()
 	f := c.failure("", "operation %q %s", a.op.Name, predicate)
-	if f.Text = a.failure; a.running() {
+	f.Text = a.failure
+	if a.running() {
 		f = c.w.Blame(f, a.task.Goroutine())
 	}
 	return f

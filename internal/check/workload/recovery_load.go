@@ -21,10 +21,11 @@ func (c *Clients) noteError(a *attempt) {
 	}
 	e := a.error()
 	c.errors[e]++
-	if a.op.succeeded > 0 {
-		w.facts.Errors[e]++
+	if a.op.succeeded == 0 {
+		return
 	}
-	if a.op.succeeded > 0 && !w.faulted() {
+	w.facts.Errors[e]++
+	if !w.faulted() {
 		c.usual[e]++
 	}
 }

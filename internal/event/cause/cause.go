@@ -60,7 +60,9 @@ func (c Cause) Fingerprint() string {
 	if !c.isIdentified() {
 		parts = append(parts, c.PlainWords())
 	}
-	if r := c.Requires; r != nil && len(r.Faults) > 0 && !r.Unproven && !c.IsLocated() {
+	r := c.Requires
+	needsFaults := r != nil && len(r.Faults) > 0 && !r.Unproven
+	if needsFaults && !c.IsLocated() {
 		parts = append(parts, fmt.Sprintf("faults %#x", r.Faults.Families().Broad()))
 		parts = append(parts, strings.Join(r.pointsOf(fileFaults|point.CustomFaults), "; "))
 	}

@@ -84,8 +84,13 @@ func (m *Messages) AddAll(examples []Example) {
 
 // Has reports whether the words of a symptom have occurred, apart from those that vary.
 func (m *Messages) Has(s Symptom) bool {
-	isChance := m.further.varies() || networkError.MatchString(s.More) && m.networkErrorsVary()
-	return m.first.Has(s.words()) && (s.More == "" || isChance || m.further.Has(s.More))
+	switch {
+	case !m.first.Has(s.words()):
+		return false
+	case s.More == "", m.further.varies(), m.further.Has(s.More):
+		return true
+	}
+	return networkError.MatchString(s.More) && m.networkErrorsVary()
 }
 
 // networkErrorsVary reports whether the failures have had several, so that their bug passes on that of any fault.
@@ -105,12 +110,13 @@ func (m *Messages) Others(shown Symptom) []string {
 		}
 		return s
 	}
+	restVaries := hasMany && m.further.varies()
 	listed := []Symptom{class(shown)}
 	var messages []string
 	for _, x := range m.Examples {
 		c := class(x.Symptom)
 		hasText := func(s Symptom) bool { return s.Place == c.Place && s.Text == c.Text }
-		isChance := hasMany && x.Times == 1 && m.further.varies() && slices.ContainsFunc(listed, hasText)
+		isChance := restVaries && x.Times == 1 && slices.ContainsFunc(listed, hasText)
 		if x.Message != "" && !isChance && !slices.Contains(listed, c) {
 			listed = append(listed, c)
 			messages = append(messages, x.Message)

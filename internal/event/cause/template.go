@@ -58,7 +58,8 @@ func (s *slot) add(text string, n, mostForms int) (isNew bool) {
 		return false
 	}
 	parts, i := s.find(text)
-	if isNew = i < 0; isNew {
+	isNew = i < 0
+	if isNew {
 		i = len(s.forms)
 		s.forms = append(s.forms, &form{text: text, parts: parts})
 		if len(parts) > 1 {

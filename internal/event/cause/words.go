@@ -162,7 +162,8 @@ func alike(a, b []string) bool {
 		if differs && previous {
 			return false
 		}
-		if previous = differs; differs {
+		previous = differs
+		if differs {
 			names++
 		}
 	}

@@ -209,7 +209,8 @@ func (o *Outcome) FailAt(f event.Failure) { o.Insert(len(o.Failures), f) }
 
 // Insert records a failure at f.At, and at an index of Failures.
 func (o *Outcome) Insert(index int, f event.Failure) {
-	if f = o.withExit(f); o.IsKnown(f) {
+	f = o.withExit(f)
+	if o.IsKnown(f) {
 		if len(o.SetAside) < maxFailures {
 			o.SetAside = append(o.SetAside, f)
 		}

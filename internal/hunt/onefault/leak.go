@@ -78,7 +78,7 @@ func (j *trial) leaks() (found []Finding) {
 			continue
 		}
 		f := Finding{Consequence: Leak, Place: place[0], Line: j.Line(place)}
-		i := slices.IndexFunc(found, func(g Finding) bool { return g.Site() == f.Site() })
+		i := slices.IndexFunc(found, f.SameCause)
 		if i < 0 {
 			i, found = len(found), append(found, f)
 		}

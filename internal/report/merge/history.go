@@ -148,8 +148,9 @@ func withoutSecondLines(matches []match) []match {
 	})
 }
 
-// setTrend makes a row ongoing if each of its messages has occurred before, and else puts a new one first. Fixed holds the seeds whose saved
-// failures had passed. One that fails again is new, since unlike a seed it cannot have passed by chance.
+// setTrend makes a row ongoing if each of its messages has occurred before, and else puts a new one first.
+// Fixed holds the seeds whose saved failures had passed. One that fails again is new, since unlike a seed it
+// cannot have passed by chance.
 func setTrend(row *report.Row, matches []match, fixed []uint64) {
 	var fresh []string
 	for _, x := range row.Checks {

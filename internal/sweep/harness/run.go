@@ -155,7 +155,8 @@ func (rn *runner) execute(seed uint64, req trial.Request) *run {
 		return r.out
 	})
 	if focus := &req.Focus; focus.Kind != "" && !focus.Alone && r.out.Failed() {
-		if focus.Alone = true; focus.Excludes(&r.out.Failures[0]) {
+		focus.Alone = true
+		if focus.Excludes(&r.out.Failures[0]) {
 			rn.state.dropLog(before)
 			return rn.execute(seed, req)
 		}
