@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/livelock"
 	"github.com/dstkit/dst/internal/check/panics"
@@ -109,7 +110,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	if how.Stalls.Set {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
-	livelock.Watch(watched{w}, w.net, c.resources, how.Watch, &w.out)
+	livelock.Watch(watched{w}, w.net, c.resources.Within(how.Memory), how.Watch, &w.out)
 	if c.antithesis {
 		w.assertions.start()
 	}
@@ -153,6 +154,9 @@ func (w *World) conclude(err error) {
 		w.out.Hurried = true
 	}
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
+	if excess.Memory {
+		w.out.MemoryLimit = w.sw.ResourceLimit(limit.Memory)
+	}
 	w.panics.Conclude(err)
 	if w.config.antithesis {
 		w.assertions.conclude()

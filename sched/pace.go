@@ -186,6 +186,7 @@ func trimStack(pc []uintptr) []uintptr {
 func excessOf(err error) hook.Excess {
 	if e, ok := errors.AsType[*ResourceError](err); ok {
 		excess := *cmp.Or(e.excess, new(hook.Excess))
+		excess.Memory = e.resource == limit.Memory
 		if e.user != nil && e.user.id != 0 {
 			excess.Host = e.user.name
 		}

@@ -202,6 +202,7 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 	e.excess = &hook.Excess{Samples: b.samples}
 	if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
 		e.grew = grew
+		e.excess.Memory = true
 		bloated.Store(true)
 	}
 	// First the error, then the flags that make the engine look for it.

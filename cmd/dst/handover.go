@@ -49,6 +49,9 @@ func takeOver(args []string, stdout io.Writer) error {
 		go endWithParent()
 	}
 	user := o.process.Stderr()
+	if slices.Contains(args, handover.JSONFlag) {
+		user = &warnings{to: user}
+	}
 	if container != nil {
 		return o.runInContainer(container, args[1:], stdout, user)
 	}

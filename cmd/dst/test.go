@@ -24,11 +24,14 @@ import (
 // runTest runs go test, and writes the reports that -junit and -sarif request.
 func runTest(args []string, stderr io.Writer) error {
 	own, args := cutOwnFlags(dialect.JoinStalls(args))
+	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
+	if line.Flags().Value("json") == "true" {
+		stderr = &warnings{to: stderr}
+	}
 	printNotices(stderr, dialect.Unread(os.Environ(), dialect.TestSettings))
 	if err := exportShared(own); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))
 	}
-	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
 	if err := checkLeadingFlags(line); err != nil {
 		return gocmd.UsageError("test: " + err.Error())
 	}

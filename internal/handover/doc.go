@@ -9,3 +9,10 @@ package handover
 
 // Verb is the first argument of the dst command. The path of the ordinary binary and its arguments follow.
 const Verb = "take-over"
+
+// JSONFlag is among the arguments of a test binary under go test -json.
+const JSONFlag = "-test.v=test2json"
+
+// Warning then begins each line on standard error that is no error. Readers of the JSON, such as gotestsum,
+// take any other line for a failed build.
+const Warning = "warning: "

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -68,9 +69,13 @@ func isDebugged() bool {
 // announce tells the user of go test about a long build. It writes to no regular file, in which the
 // go command would overwrite the line.
 func announce() {
+	line := "dst: building the dst command (once per version)\n"
+	if slices.Contains(os.Args, JSONFlag) {
+		line = Warning + line
+	}
 	stderr := parentFile("fd/2")
 	if info, err := os.Stat(stderr); err == nil && !info.Mode().IsRegular() {
-		_ = os.WriteFile(stderr, []byte("dst: building the dst command (once per version)\n"), 0) // only progress
+		_ = os.WriteFile(stderr, []byte(line), 0) // only progress
 	}
 }
 

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/firsttest"
@@ -267,7 +267,7 @@ func (r *record) build(ctx context.Context, b *builder, arrivals chan<- []*Test)
 // each calls f with all items, as many at a time as there are processors.
 func each[T any](items []T, f func(T)) {
 	var wg sync.WaitGroup
-	turns := make(chan bool, runtime.GOMAXPROCS(0)) //dst:ignore escape a command, outside of worlds
+	turns := make(chan bool, memory.Cores())
 	for _, t := range items {
 		turns <- true
 		wg.Go(func() {

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/text"
 )
 
@@ -171,7 +171,7 @@ func (sc *scheduler) nextTurn(left time.Duration) (turn, bool) {
 	if t.ran == 0 {
 		limit = max(limit, margin*min(typical(sc.tests), s.slowCost()))
 	}
-	if len(sc.tests) == 1 && sc.pending == 0 || t.retry > 0 && sc.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
+	if len(sc.tests) == 1 && sc.pending == 0 || t.retry > 0 && sc.active() <= memory.Cores() {
 		limit = max(limit, left) // no other test waits for the core
 	}
 	if t.ran < t.owed(s) { // the end of the time does not stop it
@@ -332,7 +332,7 @@ func (sc *scheduler) runSeeds(ctx context.Context, c *clock, limit time.Duration
 	results := make(chan func())
 	var shown time.Time
 	for running := 0; ; {
-		cores, arrivals := runtime.GOMAXPROCS(0), sc.arrivals //dst:ignore escape a command, outside of worlds
+		cores, arrivals := memory.Cores(), sc.arrivals
 		if sc.pending > 0 {
 			cores = max(1, cores/2)
 		} else {
@@ -386,7 +386,7 @@ func (sc *scheduler) showProgress(left time.Duration) {
 
 // share returns the time for each of n parallel jobs, such that together they take half of total.
 func share(total time.Duration, n int) time.Duration {
-	return total / time.Duration(2*n) * time.Duration(runtime.GOMAXPROCS(0))
+	return total / time.Duration(2*n) * time.Duration(memory.Cores())
 }
 
 func timedOut(err error) bool {

@@ -2,10 +2,10 @@ package hunt
 
 import (
 	"fmt"
-	"runtime"
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -36,7 +36,7 @@ func (r *Result) timeForAll() time.Duration {
 		missing := perSeed * time.Duration(r.settings.Seeds.Len()-t.ran+r.settings.orders())
 		sum, longest = sum+missing, max(longest, missing) // the seeds of a test run one after the other
 	}
-	all := r.took + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0)))
+	all := r.took + max(longest, sum/time.Duration(memory.Cores()))
 	all += all / 4 // for starting processes
 	unit := time.Second
 	for _, u := range []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour} {

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/requests/httpfile"
 	"github.com/dstkit/dst/internal/requests/judge"
@@ -128,7 +128,7 @@ func (h *Hunt) explore(ctx context.Context, r *Request, now round) {
 func parallel(n int, f func(int)) {
 	var wg sync.WaitGroup
 	var next atomic.Int64
-	for range runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
+	for range memory.Cores() {
 		wg.Go(func() {
 			for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
 				f(int(i))

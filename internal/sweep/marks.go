@@ -56,7 +56,7 @@ func (r *record) mark(m mark, s *slot) (ok bool) {
 	if r == nil || s.used == s.size || s.at+int64(s.size) > int64(len(r.mapped)) {
 		return false
 	}
-	// On some file systems, the store faults if the disk is full.
+	// The store faults if there is no memory for the page.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() { _ = recover() }()
 	r.mapped[s.at+int64(s.used)] = byte(m)

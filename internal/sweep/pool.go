@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cpu"
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/setting"
@@ -32,11 +33,16 @@ const (
 // start more processes than there are cores.
 var distributing sync.Mutex
 
+// AvailableMemory is what the processes of a sweep share. Tests replace it.
+var AvailableMemory = memory.Real.Available
+
 // A Pool owns the worker processes of a sweep.
 type Pool struct {
 	sweep   *Sweep
 	binary  string // that the workers run
 	size    int
+	memory  int64     // for each run in a worker: see divideMemory
+	few     uint64    // seeds that start no workers
 	local   uint64    // the seeds before this position run in the test process
 	ahead   []*worker // the seed at position i is queued at ahead[i%size]; nil if not started
 	token   *os.File  // see tokenFD
@@ -50,7 +56,7 @@ type Pool struct {
 // NewPool returns a pool without processes. The test process runs as many seeds as it does by
 // default, so that the checks that follow dst.Run see as much as they do without a sweep.
 func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
-	p := &Pool{sweep: s, binary: testbin.Self, size: runtime.GOMAXPROCS(0), local: s.Done + byDefault} //dst:ignore escape outside of worlds
+	p := &Pool{sweep: s, binary: testbin.Self, size: runtime.GOMAXPROCS(0), local: s.Done + byDefault, few: fewSeeds} //dst:ignore escape outside of worlds
 	if set.Workers != setting.Unset {
 		p.size, p.local = set.Workers, s.Done+min(byDefault, s.Left().Len()/uint64(set.Workers+1))
 	}
@@ -66,19 +72,41 @@ func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
 	return p
 }
 
+// Delegate makes workers run all seeds, however few.
+func (p *Pool) Delegate() {
+	p.local = 0
+	p.few = 0
+}
+
+// divideMemory gives equal shares to the workers and this process, and drops the workers that do not fit.
+// A run may keep half of a share reachable. The rest is for its garbage and the process itself.
+func (p *Pool) divideMemory() {
+	available := AvailableMemory()
+	p.size = int(min(int64(p.size), max(available/memory.MinShare-1, 0)))
+	p.memory = available / int64(p.size+1) / 2
+}
+
 // Next returns a worker's result for the sweep's next seed, or nil if the seed has to run in this
-// process. A seed that ended its worker has to, so that the supervisor reports the crash.
+// process. A seed that ended its worker has to, so that the supervisor reports the crash. So does one that
+// needs more than a worker's share of memory.
 func (p *Pool) Next(warn func(notice.Notice)) *Result {
-	at, size := p.sweep.Done, uint64(p.size)
+	at := p.sweep.Done
 	if at < p.local || p.ahead == nil && !p.start() {
 		return nil
 	}
+	size := uint64(len(p.ahead))
 	w := p.ahead[at%size]
 	if w == nil {
 		return nil
 	}
 	w.awaitBatch()
-	if r := w.receive(); r != nil {
+	r := w.receive()
+	if r != nil && r.Outgrown {
+		p.Close()
+		p.size /= 2
+		return nil
+	}
+	if r != nil {
 		p.lost = 0
 		p.queue(w, at+runAhead*size)
 		return r
@@ -96,7 +124,12 @@ func (p *Pool) Next(warn func(notice.Notice)) *Result {
 
 // start starts the workers that run seeds ahead of the sweep, and reports whether it did.
 func (p *Pool) start() bool {
-	if p.sweep.Left().Len() <= fewSeeds || !distributing.TryLock() {
+	if p.size == 0 || p.sweep.Left().Len() <= p.few || !distributing.TryLock() {
+		return false
+	}
+	p.divideMemory()
+	if p.size == 0 {
+		distributing.Unlock()
 		return false
 	}
 	if p.sweep.Seeds.Len() > maxCached {
@@ -126,7 +159,7 @@ func (p *Pool) startAt(at uint64) {
 
 func (p *Pool) queue(w *worker, at uint64) {
 	if seed, ok := p.sweep.Seeds.At(at); ok {
-		w.send(Job{Seed: seed, Until: max(p.sweep.Until.UnixMilli(), 0)}.encode())
+		w.send(Job{Seed: seed, Until: max(p.sweep.Until.UnixMilli(), 0), Memory: p.memory}.encode())
 	}
 }
 

@@ -155,7 +155,6 @@ func (r *record) write(e entry, s *slot) bool {
 		s.size = need + need/8
 		s.at = r.size.Add(int64(s.size)) - int64(s.size)
 	}
-	// A full disk must not fail tests that never need the record.
 	s.used = len(line)
 	if _, err := r.file.WriteAt(append(line, bytes.Repeat([]byte{' '}, s.size-len(line))...), s.at); err != nil {
 		s.used = s.size // no marks
@@ -181,7 +180,7 @@ func (s *Sweep) apply(e entry) {
 		}
 		s.points = e.Points
 	case e.Code != nil:
-		if s.points != nil { // or the disk was full
+		if s.points != nil { // or its line could not be written
 			s.points.AddCode(e.Code)
 		}
 	case e.Failed != nil:

@@ -27,6 +27,10 @@ func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Input, local func(tria
 	if p.sweep.Budget > 0 { // many of their runs would turn out to be needless
 		return r
 	}
+	if failed.MemoryLimit > 0 { // each of them would grow to that
+		return r
+	}
+	p.divideMemory()
 	for range p.size - 1 {
 		r.start()
 	}
@@ -46,7 +50,9 @@ func (r *Rerunner) start() {
 
 func (r *Rerunner) job(req trial.Input) []byte {
 	req.Mode = r.base.Mode
-	return rerunJob(r.failed.Seed(), req).encode()
+	job := rerunJob(r.failed.Seed(), req)
+	job.Memory = r.pool.memory
+	return job.encode()
 }
 
 func rerunJob(seed uint64, req trial.Input) Job {
@@ -74,7 +80,7 @@ func (r *Rerunner) Width() int {
 func (r *Rerunner) Run(req trial.Request) *trial.Outcome { return r.local(req) }
 
 // RunAll runs the first request in this process and the others in workers. A request that ends its
-// worker has the zero Summary, and the worker is replaced.
+// worker has the zero Summary, and the worker is replaced. One that outgrows its worker runs here.
 func (r *Rerunner) RunAll(list []trial.Input) []trial.Summary {
 	workers := r.trusted[:len(list)-1]
 	r.trusted = r.trusted[len(workers):]
@@ -84,10 +90,13 @@ func (r *Rerunner) RunAll(list []trial.Input) []trial.Summary {
 	summaries := make([]trial.Summary, len(list))
 	summaries[0] = r.Run(trial.Request{Input: list[0]}).Summary()
 	for i, w := range workers {
-		if got := w.receive(); got != nil {
-			summaries[i+1], r.trusted = got.Summary, append(r.trusted, w)
-		} else {
+		switch got := w.receive(); {
+		case got == nil:
 			r.start()
+		case got.Outgrown:
+			summaries[i+1] = r.Run(trial.Request{Input: list[i+1]}).Summary()
+		default:
+			summaries[i+1], r.trusted = got.Summary, append(r.trusted, w)
 		}
 	}
 	return summaries

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -24,7 +26,7 @@ import (
 )
 
 const (
-	// recordVar names the record to the supervised process. That process sets it to unsupervised,
+	// recordVar names the files of a channel to the supervised process. That process sets it to unsupervised,
 	// because a test that runs its own binary expects a single process. The next line of the value is for
 	// [secret.Join], and a third one may be plainMark.
 	recordVar    = "DST_RECORD"
@@ -63,24 +65,27 @@ func Supervise(check func([]*Sweep) (ok bool)) {
 	if !setting.Untraced() {
 		return // a debugger needs the tests in this process
 	}
-	if path, err := tempFile("sweep-*.txt"); err == nil && os.Setenv(recordVar, path+"\n"+secret.Share()) == nil {
-		supervise(path, check)
-		_ = os.Remove(path)
+	c, err := newChannel()
+	if err == nil && os.Setenv(recordVar, c.String()+"\n"+secret.Share()) == nil {
+		c.supervise(check)
 	}
 }
 
-// tempFile creates an empty file among the reports.
-func tempFile(pattern string) (string, error) {
-	dir, err := artifact.ReportDir()
-	if err != nil {
-		return "", err
-	}
-	f, err := os.CreateTemp(dir, pattern)
-	if err != nil {
-		return "", err
-	}
-	return f.Name(), f.Close()
+// A channel holds the files in which the tests leave their state for the supervisor. They are in memory,
+// since a full disk would make a record stale, and so pass for a crash.
+type channel struct {
+	record *os.File
+	crash  *os.File // where the runtime writes why it ends the process
 }
+
+func newChannel() (channel, error) {
+	record, recordErr := memory.NewFile()
+	crash, crashErr := memory.NewFile()
+	return channel{record: record, crash: crash}, errors.Join(recordErr, crashErr)
+}
+
+// String returns the paths of the files, for attach.
+func (c channel) String() string { return c.record.Name() + " " + c.crash.Name() }
 
 // A resumer is the testing.M of a simulation build.
 type resumer interface {
@@ -93,9 +98,10 @@ type watcher interface{ DSTWatchFailures(func(test string)) }
 // An ender is the same, in a still later one.
 type ender interface{ DSTWatchEnd(func(code int) int) }
 
-// attach prepares the supervised process.
-func attach(path string) error {
-	if err := current.open(path); err != nil {
+// attach prepares the supervised process, given the paths of a channel.
+func attach(paths string) error {
+	record, crash, _ := strings.Cut(paths, " ")
+	if err := current.open(record); err != nil {
 		return err
 	}
 	if m, ok := any(new(testing.M)).(resumer); ok {
@@ -108,21 +114,18 @@ func attach(path string) error {
 	if m, ok := any(new(testing.M)).(ender); ok && current.watched {
 		m.DSTWatchEnd(current.testsEnded)
 	}
-	f, err := os.Create(crashPath(path))
+	f, err := os.Create(crash) //nolint:gosec // the supervisor's file
 	if err != nil {
 		return err
 	}
 	return errors.Join(debug.SetCrashOutput(f, debug.CrashOptions{}), f.Close())
 }
 
-// crashPath is where the runtime writes why it ends the process.
-func crashPath(record string) string { return strings.TrimSuffix(record, ".txt") + "-crash.txt" }
-
 // supervise runs the tests in child processes and exits as the last does. It returns only if it
 // cannot start the first.
 //
 //dst:ignore wallclock outside of worlds
-func supervise(path string, check func([]*Sweep) (ok bool)) {
+func (c channel) supervise(check func([]*Sweep) (ok bool)) {
 	signals := make(chan os.Signal, 10)
 	for _, s := range interrupts {
 		if !signal.Ignored(s) {
@@ -144,7 +147,7 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		}
 		r := newRecord()
 		current = r
-		if err := errors.Join(err, r.open(path)); err != nil {
+		if err := errors.Join(err, r.open(c.record.Name())); err != nil {
 			fmt.Fprintf(os.Stderr, "dst: cannot continue the sweeps: %v\n", err)
 		}
 		busy := slices.IndexFunc(r.sweeps, func(s *Sweep) bool { return s.Phase == Running || s.Phase == Diagnosing })
@@ -159,7 +162,8 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			continue
 		case left <= time.Second:
 		case busy >= 0:
-			r.sweeps[busy].crashed(path, state.String())
+			dump, _ := os.ReadFile(c.crash.Name()) // it only adds to the report
+			r.sweeps[busy].crashed(state.String(), string(dump))
 			restarts++
 			continue
 		case unfinished && killedBy(state) != 0 && kills < MaxCrashes:
@@ -171,7 +175,6 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		if failed != nil && err == nil && state.Success() {
 			state = failed
 		}
-		_, _ = os.Remove(crashPath(path)), os.Remove(path)
 		end := r.endOf(state)
 		if end.Outside == nil && kills > 0 {
 			end.Outside = &report.Outside{Message: "the test process was killed between two seeds"}
@@ -182,7 +185,7 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		}
 		var summary string
 		if interrupted || unfinished || restarts > 0 {
-			summary = r.summarize(path, interrupted)
+			summary = r.summarize(interrupted)
 		} else if state.Success() && !slices.ContainsFunc(os.Args, selectsTests) && !check(r.sweeps) {
 			end.Outside = &report.Outside{Message: "-dst.notices makes a notice about the package a failure"}
 			code = 1
@@ -193,7 +196,7 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		}
 		fmt.Fprint(os.Stderr, summary) // after the results, since a broken pipe ends the process
 		if code == 0 {
-			mergeLogs(filepath.Dir(filepath.Dir(path)))
+			mergeLogs(cache.ReportRoot(os.TempDir(), os.Getuid()))
 		}
 		if sig := killedBy(state); sig != 0 {
 			signal.Reset()
@@ -208,8 +211,8 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 	}
 }
 
-// crashed records and reports that the current run ended the process.
-func (s *Sweep) crashed(record, how string) {
+// crashed records and reports that the current run ended the process. Dump is what the runtime has printed.
+func (s *Sweep) crashed(how, dump string) {
 	run, subject := s.Current, fmt.Sprintf("seed %d", s.Current.Seed)
 	if run.Saved != "" {
 		subject = "a saved failure"
@@ -218,23 +221,33 @@ func (s *Sweep) crashed(record, how string) {
 		subject = "a variant of " + subject
 	}
 	f := event.Failure{Kind: event.Panic, Message: fmt.Sprintf("the test process ended while %s ran: %s", subject, how)}
-	if dump, _ := os.ReadFile(crashPath(record)); len(dump) > 0 {
-		f.Detail = string(dump)
+	if dump != "" {
+		f.Detail = dump
 		f.Message += ": " + text.FirstLine(f.Detail)
 	}
 	message := fmt.Sprintf("%s: %s\n    rerun: %s %s\n", s.Test.Name, f.Message, s.Command, run.Flag())
-	path := filepath.Join(filepath.Dir(record), s.Test.OutputName()+"_"+run.Subtest()+".txt")
+	name := s.Test.OutputName() + "_" + run.Subtest()
 	if s.Phase == Running {
 		s.End(&Result{Run: report.Seed{Seed: run.Seed, Saved: run.Saved != "", Verdict: report.Crashed, Failures: []event.Failure{f}}})
 	} else {
-		path = crashPath(path) // the run's own failure has a report already
+		name += "-crash" // the run's own failure has a report already
 	}
-	if f.Detail != "" && artifact.WriteString(path, 0o600, message+"\n"+f.Detail) == nil {
-		message += "    report: " + path + "\n"
+	if dump != "" {
+		message += writeReport("    report", name, message+"\n"+dump)
 	}
 	s.Crashes++
 	s.Enter(Crashed)
 	fmt.Fprint(os.Stderr, "\n", text.Printable(secret.Known().Text(message)))
+}
+
+// writeReport writes a file among the reports. It returns a line with a label and the path, or "" if it fails.
+func writeReport(label, name, content string) string {
+	dir, err := artifact.ReportDir()
+	path := filepath.Join(dir, name+".txt")
+	if err != nil || artifact.WriteString(path, 0o600, content) != nil {
+		return ""
+	}
+	return label + ": " + path + "\n"
 }
 
 // selectsTests reports whether an argument of the test binary may keep tests from running.
@@ -245,8 +258,8 @@ func selectsTests(arg string) bool {
 
 // summarize returns what the sweeps found. An interrupted go test discards the output of a package,
 // so the summary then goes to the dst command instead, or else to the terminal too. If a seed failed,
-// it also goes to the file at path.
-func (r *record) summarize(path string, interrupted bool) string {
+// it also goes to a file.
+func (r *record) summarize(interrupted bool) string {
 	var summary, seeds string
 	for _, s := range r.sweeps {
 		if len(s.Left()) > 0 && (!s.timed() || s.Phase < Finished) || len(s.Failed) > 0 || len(s.Reports) > 0 {
@@ -266,8 +279,8 @@ func (r *record) summarize(path string, interrupted bool) string {
 		}
 	}
 	summary = secret.Known().Text(summary)
-	if interrupted && seeds != "" && artifact.WriteString(path, 0o600, summary+seeds) == nil {
-		summary += "all failed seeds: " + path + "\n"
+	if interrupted && seeds != "" {
+		summary += writeReport("all failed seeds", fmt.Sprint("sweep-", realTime().Microseconds()), summary+seeds)
 	}
 	if interrupted {
 		if _, err := fmt.Fprintf(testbin.Relay(), "\ndst: %s was interrupted\n%s", testbin.Package(), summary); err == nil {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -37,6 +38,7 @@ type Job struct {
 	Script  *calls.Script `json:",omitzero"` // likewise
 	Until   int64         `json:",omitzero"` // that of the sweep, in Unix milliseconds
 	Digests []uint32      `json:",omitzero"` // of the steps with which to compare a rerun
+	Memory  int64         `json:",omitzero"` // see [trial.Request]
 }
 
 // A Result is what a job returns.
@@ -54,6 +56,8 @@ type Result struct {
 	Announced   bool          `json:",omitzero"` // the worker has shown the failure to the user
 	CutOff      string        `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
 	LogTail     string        `json:",omitzero"` // of a failed run, which the test process may not be able to repeat
+
+	Outgrown bool `json:",omitzero"` // a run has needed more than Job.Memory, so there is no result
 
 	Summary    trial.Summary `json:",omitzero"` // of a rerun
 	Difference Difference    `json:",omitzero"` // from Job.Digests
@@ -110,7 +114,7 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 		} else if j.Rerun.Future != 0 {
 			r.Summary.Decisions = nil // no plan reproduces them, and decoding them can cost as much as a run
 		}
-		if results.Encode(r) != nil {
+		if results.Encode(r) != nil || r.Outgrown { // its memory is for the test process
 			return
 		}
 	}
@@ -174,12 +178,11 @@ func startWorker(binary string, t artifact.Test, token *os.File) *worker {
 	}
 	jobsIn, jobs, err1 := pipe()
 	results, resultsOut, err2 := pipe()
-	path, err3 := tempFile("output-*")
-	output, err4 := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
-	cleanups, cleanupsOut, err5 := os.Pipe()
+	output, err3 := memory.NewFile()
+	cleanups, cleanupsOut, err4 := os.Pipe()
 	defer closeAll(jobsIn, resultsOut, output, cleanupsOut)
 	w := &worker{jobs: jobs, results: results, cleanups: cleanups, lines: bufio.NewReaderSize(results, 4*batchBytes)}
-	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4, err5, os.Remove(path)) == nil {
+	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4) == nil {
 		env := append(os.Environ(), workVar+"="+string(test))
 		w.process, _ = testbin.Start(binary, workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output), cleanupsOut)
 	}

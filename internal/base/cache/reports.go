@@ -38,7 +38,9 @@ func ReportDirIn(temp, name string) (string, error) {
 		return "", err
 	}
 	dir := filepath.Join(top, name)
-	removeReports(dir, now().Add(-reportRetention))
+	expired := now().Add(-reportRetention)
+	removeReports(dir, expired)
+	removeUnused(top, expired)
 	return dir, os.MkdirAll(dir, 0o700)
 }
 
@@ -49,6 +51,19 @@ func NewReportDir(name string) (string, error) {
 		return "", err
 	}
 	return os.MkdirTemp(dir, ownReports)
+}
+
+// removeUnused removes the directories that have had no new report for long, such as those of deleted checkouts.
+func removeUnused(top string, before time.Time) {
+	entries, _ := os.ReadDir(top)
+	for _, e := range entries {
+		info, err := e.Info()
+		if err == nil && e.IsDir() && info.ModTime().Before(before) {
+			dir := filepath.Join(top, e.Name())
+			removeReports(dir, before)
+			_ = os.Remove(dir) // it stays if it has other files
+		}
+	}
 }
 
 // removeReports removes old reports and pages, as far as it can.

@@ -29,6 +29,7 @@ type Rally struct {
 type Excess struct {
 	Watched bool     // it has exceeded such a bound, and no limit
 	Steps   bool     // it has made too many steps, in either sense
+	Memory  bool     // it has exceeded that limit, or was stopped on its way there
 	Host    string   // that has used the most, or ""
 	Samples []Sample // of the last steps or of a spin; otherwise one for the place that has used the most
 }

@@ -87,6 +87,14 @@ func (s Set) With(other Set) Set {
 	return s
 }
 
+// Within returns s with at most some memory, unless that is 0.
+func (s Set) Within(memory int64) Set {
+	if memory > 0 {
+		s[Memory] = min(s[Memory], memory)
+	}
+	return s
+}
+
 // Parse parses a list such as "memory=4GiB,steps=off", or "off" for all limits.
 // Resources that are not listed are zero.
 func Parse(text string) (s Set, err error) {

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
+
+	"github.com/dstkit/dst/internal/base/memory"
 )
 
 // An input is something that a host was given. Worlds only note their inputs. The analysis waits until
@@ -117,21 +119,14 @@ func ownInputs() []input {
 }
 
 // Share returns a path with which other processes can [Join] this one, or "" if that is impossible. The
-// file has no name in any directory, so it ends with the processes.
+// file is in memory, so it ends with the processes, and a full disk cannot reveal a secret.
 func Share() string {
-	pid, err := os.Readlink("/proc/self") // /proc may belong to an outer PID namespace
+	f, err := memory.NewFile()
 	if err != nil {
 		return ""
 	}
-	f, err := os.CreateTemp("", "dst-")
-	if err != nil {
-		return ""
-	}
-	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }() // it stays open as shared
-	if Join(f.Name()); shared == nil {
-		return ""
-	}
-	return fmt.Sprintf("/proc/%s/fd/%d", pid, shared.Fd())
+	shared = f
+	return f.Name()
 }
 
 // Join makes this process share its inputs with the one that has called [Share], from now on.

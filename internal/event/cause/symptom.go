@@ -23,21 +23,24 @@ type Symptom struct {
 // Of returns the symptom of a failure.
 func Of(f *event.Failure) Symptom {
 	s := Symptom{Identity: f.Identity(), Place: f.Origin()}
-	s.Subject = strings.ToValidUTF8(s.Subject, "?") // or JSON would change it
+	s.Subject = asInJSON(s.Subject)
 	s.Place.Function = ""
 	_, s.Place.File = path.Split(s.Place.File)
 	if isStuck := s.Kind == event.Hang || s.IsSpin(); isStuck && s.Function != "" {
 		return s // no text of the program says why
 	}
-	lines := statement(cmp.Or(f.Text, f.Name, f.Brief, f.Message))
+	lines := statement(asInJSON(cmp.Or(f.Text, f.Name, f.Brief, f.Message)))
 	if f.AfterExit != "" { // all bugs that end a server look alike to its clients
-		lines[0] = statement(f.AfterExit)[0] + ": " + lines[0]
+		lines[0] = statement(asInJSON(f.AfterExit))[0] + ": " + lines[0]
 	}
 	s.Text = withoutIncidental(lines[0])
 	lines[0] = lines[0][len(s.Text):]
 	s.More = strings.Join(lines, "; ")
 	return s
 }
+
+// asInJSON replaces each byte that is not UTF-8, so that a failure equals its copy from a worker or a file.
+func asInJSON(text string) string { return string([]rune(text)) }
 
 var (
 	// networkError matches the end of a line that has the error of Go's network packages for some fault.

@@ -39,6 +39,9 @@ type Request struct {
 	Deal func() draw.Dealer
 
 	Calls *calls.Setup // for a generated workload, or nil
+
+	// Memory, if not 0, is all that the process can spare for the run. It may lower the test's limit.
+	Memory int64
 }
 
 // A Record says what to record or show of a run. None of it changes the run.
@@ -172,6 +175,8 @@ type Outcome struct {
 	Optional bool // Mode.Thorough has decided on a part of a ready-made check
 
 	HasPlannedInput bool // the test has made one of the draws that the plan replaces
+
+	MemoryLimit int64 // that the run has exceeded, or 0
 
 	Abandoned bool // at Input.Timeout or Input.Horizon, or at the sweep's deadline
 	Unsettled bool // that has happened to a control run, so the result may be an artifact

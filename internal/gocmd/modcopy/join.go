@@ -25,7 +25,7 @@ func (c Copy) Join(root, workFile, goVersion string) (Result, error) {
 	if workFile == "" {
 		workFile = filepath.Join(root, "go.work")
 		work, workErr = workspaceOf(root)
-		vendored, vendorErr = c.vendored(root, false)
+		vendored, vendorErr = c.vendored(filepath.Join(root, "go.mod"))
 	} else {
 		work, workErr = Parse(workFile, modfile.ParseWork)
 	}

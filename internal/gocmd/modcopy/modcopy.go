@@ -45,7 +45,7 @@ func (c Copy) Module(root, file string) (Result, error) {
 	}
 	copied := filepath.Join(c.Dir, "go.mod")
 	result := Result{Flags: []string{"-mod=mod", "-modfile=" + copied}, Trees: c.replacementDirs(root, mod.Replace)}
-	vendored, err := c.vendored(root, false)
+	vendored, err := c.vendored(filepath.Join(root, "go.mod"))
 	if len(vendored) > 0 {
 		mod.SetRequire(nil)
 	}
@@ -86,7 +86,7 @@ func (c Copy) workspace(work *modfile.WorkFile, file string) (Result, error) {
 	for _, o := range c.Overrides {
 		members[o.Module.Path] = o.Module.Version == ""
 	}
-	vendored, err := c.vendored(root, true)
+	vendored, err := c.vendored(file)
 	for _, o := range append(vendored, c.Overrides...) {
 		switch m := o.Module; {
 		case m.Version == "":

@@ -94,7 +94,7 @@ func (r repository) relocate(tree, file string) error {
 	switch filepath.Base(file) {
 	case "go.mod":
 		// With a vendor directory, replacements are not read and must match vendor/modules.txt.
-		if mod, err := modcopy.Parse(file, modfile.Parse); err == nil && !vendors(dir) {
+		if mod, err := modcopy.Parse(file, modfile.Parse); err == nil && !modcopy.Vendors(file, "") {
 			modcopy.MoveDirs(nil, mod.Replace, move)
 			syntax = mod.Syntax
 		}

@@ -54,9 +54,6 @@ func members(file string) (dirs []string) {
 	return dirs
 }
 
-// vendors reports whether the module or workspace in dir has a vendor directory.
-func vendors(dir string) bool { return gocmd.Exists(filepath.Join(dir, "vendor", "modules.txt")) }
-
 // moduleFiles selects the go.mod or go.work file for a build in s. It is a copy in the directory
 // temp if it needs edits, or if the go command might write to the user's files.
 func (b *builder) moduleFiles(s source, temp string, overlay *gocmd.Overlay) (result modcopy.Result, err error) {
@@ -164,10 +161,10 @@ func (s source) requiresSimulator() bool {
 // requirements returns the version of each module that the go.mod files of s list. The version is
 // "" if it does not select the module's code: for main, replaced and vendored modules.
 func (s source) requirements() map[string]string {
-	dirs, vendored := []string{s.dir}, vendors(s.dir)
+	dirs, vendored := []string{s.dir}, modcopy.Vendors(filepath.Join(s.dir, "go.mod"), "")
 	var replaces []*modfile.Replace
 	if work, err := modcopy.Parse(s.work, modfile.ParseWork); err == nil {
-		dirs, vendored, replaces = members(s.work), vendors(filepath.Dir(s.work)), work.Replace
+		dirs, vendored, replaces = members(s.work), modcopy.Vendors(s.work, ""), work.Replace
 	}
 	versions := map[string]string{}
 	for _, dir := range dirs {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/launcher/wire"
 )
 
@@ -51,8 +52,8 @@ func Main(stdin io.Reader, stdout io.Writer) error {
 //
 //dst:ignore escape a command, outside of worlds
 func (s *supervisor) run(next func() (wire.Input, error)) (status int, err error) {
-	memory := findMemory("/")
-	if err := cmp.Or(s.checkMounts(), memory.check()); err != nil {
+	limit := memoryLimit(memory.Real.Total())
+	if err := cmp.Or(s.checkMounts(), limit.check()); err != nil {
 		return 1, err
 	}
 	before, err := s.prepare()
@@ -73,7 +74,7 @@ func (s *supervisor) run(next func() (wire.Input, error)) (status int, err error
 	if err != nil {
 		return 1, err
 	}
-	kills := memory.kills()
+	kills := memory.Real.Kills()
 	syscall.Umask(s.Umask)
 	if err := cmd.Start(); err != nil {
 		return 1, err
@@ -81,14 +82,14 @@ func (s *supervisor) run(next func() (wire.Input, error)) (status int, err error
 	for _, f := range files {
 		_ = f.Close() // nothing was written to it
 	}
-	s.out.Send(wire.Output{Started: &wire.Started{Memory: memory.limit}})
+	s.out.Send(wire.Output{Started: &wire.Started{Memory: int64(limit)}})
 	go listen(next, cmd.Process.Pid, proxy)
 
 	status = reap(cmd.Process.Pid)
 	_ = syscall.Kill(-1, syscall.SIGKILL) // whatever is left would keep the output open
 	s.output.Wait()
-	if err = s.sendChanged(before); status != 0 && memory.kills() > kills {
-		err = memory.exhausted()
+	if err = s.sendChanged(before); status != 0 && memory.Real.Kills() > kills {
+		err = limit.exhausted()
 	}
 	return status, err
 }

@@ -5,6 +5,7 @@ package artifact
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
@@ -66,5 +67,7 @@ func (t Test) WritePackets(dir string, o *trial.Outcome) (string, error) {
 	return path, nil
 }
 
-// ReportDir returns the directory for this package's reports.
-var ReportDir = sync.OnceValues(func() (string, error) { return cache.ReportDir(FileName(testbin.Package())) })
+// ReportDir returns the directory for this package's reports. Each checkout has its own.
+var ReportDir = sync.OnceValues(func() (string, error) {
+	return cache.ReportDir(fmt.Sprintf("%s-%08x", FileName(testbin.Package()), crc32.ChecksumIEEE([]byte(testbin.Dir))))
+})

@@ -137,6 +137,9 @@ func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds)
 	h.sweep, h.allowed = create(plan), h.timeLeft()
 	h.sweep.Count.Avoided = h.opts.Avoided()
 	h.pool = sweep.NewPool(h.sweep, &h.set, h.opts.Seeds)
+	if h.named && h.raceBuild != "" { // only that has the failure of a seed with a data race
+		h.pool.Delegate()
+	}
 	h.baseCPU = h.pool.CPU() - h.sweep.CPU
 }
 
@@ -288,7 +291,7 @@ func (h *harness) resume() {
 		h.finish("")
 		h.t.Skip("dst: this test had ended before a seed of another one ended the test process")
 	} else if s.Phase == sweep.Crashed {
-		h.t.Run(s.Current.Subtest(), func(t *testing.T) {
+		h.t.Run(h.subtest(s.Current), func(t *testing.T) {
 			t.Helper()
 			t.Logf("this run ended the test process\nrerun: %s %s", s.Command, s.Current.Flag())
 			testbin.FailRecorded(t)

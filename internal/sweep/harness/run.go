@@ -32,6 +32,9 @@ type runner struct {
 	meter   coverage.Meter
 	appeals appeal.Settler
 	opening *opening // or nil
+
+	memory   int64 // of the worker's current job, or 0
+	outgrown bool  // a run has needed more
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -59,6 +62,7 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		req.Draws = draws
 	}
 	req.Calls = cmp.Or(req.Calls, &rn.calls)
+	req.Memory = rn.memory
 	if !deadline.IsZero() {
 		req.Loading = loadUntimed
 	}
@@ -86,6 +90,9 @@ func (rn *runner) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 	restore := rn.state.isolate(log.filter, log.watch)
 	o = rn.sim.Run(seed, req)
 	restore()
+	if rn.memory > 0 && o.MemoryLimit == rn.memory {
+		rn.outgrown = true
+	}
 	for _, line := range log.held {
 		fmt.Fprint(rn.t.Output(), string(line))
 	}

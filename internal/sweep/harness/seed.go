@@ -28,7 +28,7 @@ func (h *harness) nextSeed() {
 	if remote != nil && h.isOldNews(remote) {
 		h.end(remote)
 		before := h.state.get()
-		h.t.Run(in.Subtest(), func(t *testing.T) {
+		h.t.Run(h.subtest(in.Run), func(t *testing.T) {
 			t.Logf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
 			testbin.FailRecorded(t)
 		})
@@ -48,7 +48,7 @@ func (h *harness) nextSeed() {
 		if remote == nil && h.quiet && h.sweep.Done >= h.opts.Seeds {
 			passed = h.runQuietly(in)
 		} else {
-			passed = h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
+			passed = h.t.Run(h.subtest(in.Run), func(t *testing.T) { h.runTest(t, in, remote) })
 		}
 		if !passed && !testing.Verbose() && h.sweep.Count.Failed > maxListed && slices.Equal(reports, h.sweep.Reports) && len(reports) < maxReports {
 			h.state.dropLog(before) // the block of an earlier seed counts this one
@@ -60,7 +60,7 @@ func (h *harness) nextSeed() {
 		h.console.print(string(remote.Output))
 		return
 	}
-	h.t.Run(in.Subtest(), func(t *testing.T) {
+	h.t.Run(h.subtest(in.Run), func(t *testing.T) {
 		h.console.print(string(remote.Output))
 		if remote.Run.Verdict == report.Skipped {
 			skip(t, "")
@@ -122,7 +122,7 @@ func (h *harness) runQuietly(in input) bool {
 	h.sweep.Start(in.Run)
 	r := h.runner.timedRun(h.t, in)
 	if r.result.Run.Verdict != report.Passed {
-		return h.t.Run(in.Subtest(), func(t *testing.T) { h.endTest(t, r, nil) })
+		return h.t.Run(h.subtest(in.Run), func(t *testing.T) { h.endTest(t, r, nil) })
 	}
 	h.endTest(h.t, r, nil)
 	return true
@@ -189,8 +189,18 @@ func (h *harness) noteRunaway(r *run) {
 	}
 }
 
-// serve runs a job in a worker.
+// serve runs a job in a worker. Its share of memory must not decide a verdict.
 func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
+	h.runner.memory = job.Memory
+	result, announcement = h.resultOf(job)
+	if h.runner.outgrown {
+		return &sweep.Result{Outgrown: true}, ""
+	}
+	return result, announcement
+}
+
+// resultOf is serve for a job whose runs have enough memory.
+func (h *harness) resultOf(job sweep.Job) (result *sweep.Result, announcement string) {
 	if job.Digests != nil {
 		return h.runner.trace(job.Seed, *job.Rerun).compareWith(job.Digests), ""
 	}

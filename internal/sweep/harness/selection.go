@@ -12,15 +12,25 @@ import (
 
 // A selection says how the seeds were chosen.
 type selection struct {
+	named      bool          // by -run
 	exhaustive bool          // all seeds run even after an expected failure
 	verified   string        // the conclusion of -dst.verify if all seeds pass, or ""
 	shard      dialect.Shard // zero unless the seeds are divided
 	allSeeds   sweep.Seeds   // likewise
 }
 
-// chooseSeeds loads the saved failures, and returns the seeds to run on this machine.
+// chooseSeeds loads the saved failures, and returns the seeds to run on this machine. A test runner repeats
+// a failed subtest with the flags of its sweep, so the seeds that -run names override those.
 func (h *harness) chooseSeeds() sweep.Seeds {
 	h.t.Helper()
+	if seeds := testbin.NamedSeeds(h.test.Name); seeds != nil {
+		h.named = true
+		h.requested = true
+		if h.saves() {
+			h.regressions.loadSaved()
+		}
+		return seeds
+	}
 	seeds, err := sweep.Requested(&h.set, h.console.noticeOnce)
 	h.requested = seeds != nil
 	if !h.requested && h.opts.Replay == nil {

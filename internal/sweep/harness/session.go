@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/planner"
@@ -42,6 +44,15 @@ type session struct {
 
 func (se *session) sweeping() bool {
 	return se.opts.Tool == nil && (se.sweep.Seeds.Len() > 1 || se.set.Diagnose != "")
+}
+
+// subtest returns the name of a run's subtest. Package testing would add the same number if each earlier
+// call of Run had a subtest for the seed, which depends on the flags.
+func (se *session) subtest(r report.Run) string {
+	if se.test.Call == 0 || r.Saved != "" {
+		return r.Subtest()
+	}
+	return fmt.Sprintf("%s#%02d", r.Subtest(), se.test.Call)
 }
 
 // saves reports whether the test has regression cases. Go saves fuzz inputs itself.

@@ -1,7 +1,9 @@
 package testbin
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"sync"
@@ -26,13 +28,17 @@ func HandoverFile() string {
 // Relay returns the pipe of [rerun.OutputSuffix], or nil. It stays open until the process exits.
 var Relay = sync.OnceValue(func() *os.File { return openPipe(rerun.OutputSuffix, os.O_WRONLY) })
 
-// ReceiveSignal waits for a signal from the dst command, if there is one, and sends it to c.
+// ReceiveSignal waits for a signal from the dst command, if there is one, and sends it to c. A command that
+// is killed can send none, but its pipe ends.
 func ReceiveSignal(c chan<- os.Signal) {
-	pipe := openPipe(rerun.SignalSuffix, os.O_RDWR)
 	number := make([]byte, 1)
-	if _, err := pipe.Read(number); err == nil {
-		_, _ = pipe.Write(number) // for the next test binary
+	_, err := openPipe(rerun.SignalSuffix, os.O_RDONLY).Read(number)
+	switch {
+	case err == nil:
+		_, _ = openPipe(rerun.SignalSuffix, os.O_RDWR).Write(number) // for the next test binary
 		c <- syscall.Signal(number[0])
+	case errors.Is(err, io.EOF):
+		c <- os.Kill
 	}
 }
 

@@ -171,3 +171,23 @@ func TestUnconfirmedFailureIsCompared(t *testing.T) {
 	p.run("-dst.seed=14").Has(t)
 	p.run("SENDER=c", "FORGET=1", "-dst.seeds=kept").Has(t, "ran differently the second time", "first differ").HasNot(t, "-dst.check")
 }
+
+func init() {
+	child.Tests["prints bytes"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			switch w.Seed() {
+			case 14:
+				t.Errorf("%s", "\xff\xfe")
+			case 15:
+				w.Failf("the magic is not \xff\xfe")
+			}
+		}, dst.Seeds(1))
+	}
+}
+
+// A worker's failure arrives as JSON, which has only UTF-8.
+func TestFailureWithBytesRepeats(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "prints bytes", nil, "-dst.seeds=60", "-dst.workers=2", diagnosed)
+	r.Has(t, "seed 14 failed", "seed 15 failed").HasNot(t, "does not repeat", "in a worker", "no diagnosis")
+}

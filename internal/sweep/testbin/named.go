@@ -1,0 +1,85 @@
+package testbin
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/dialect"
+)
+
+var (
+	// quoting removes what editors and gotestsum put around a name.
+	quoting = strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "", "^", "", "$", "", "(", "", ")", "")
+
+	// seedName matches the subtest of a seed, or another choice after it, as in seed=(7|9).
+	seedName = regexp.MustCompile(`^(?:seed=)?(\d+)(?:#\d+)?$`)
+)
+
+// NamedSeeds returns the seeds of a test that -run names, as in TestX/seed=77. It returns nil if the flag
+// selects other seeds too, and so only filters the seeds that run anyway.
+func NamedSeeds(test string) (seeds dialect.Seeds) {
+	levels := strings.Split(test, "/")
+	for _, alternative := range splitPattern(Flag("run"), '|') {
+		patterns := splitPattern(alternative, '/')
+		if !matchLevels(patterns, levels) {
+			continue
+		}
+		if len(patterns) <= len(levels) {
+			return nil
+		}
+		names := quoting.Replace(patterns[len(levels)])
+		named := seedsIn(names)
+		if named == nil && !strings.HasPrefix(names, "kept=") {
+			return nil
+		}
+		seeds = seeds.With(named)
+	}
+	return seeds
+}
+
+// seedsIn returns the seeds of an unquoted pattern that lists nothing but their names, or else nil.
+func seedsIn(names string) (seeds dialect.Seeds) {
+	if !strings.HasPrefix(names, "seed=") {
+		return nil
+	}
+	for name := range strings.SplitSeq(names, "|") {
+		seed, err := dialect.ParseSeed(seedName.ReplaceAllString(name, "$1"))
+		if err != nil {
+			return nil
+		}
+		seeds = append(seeds, dialect.Span{Lo: seed, Hi: seed})
+	}
+	return seeds
+}
+
+// matchLevels reports whether the levels of a test's name match their patterns, if they have one.
+func matchLevels(patterns, levels []string) bool {
+	for i := range min(len(patterns), len(levels)) {
+		pattern := strings.ReplaceAll(patterns[i], " ", "_")
+		if matches, _ := regexp.MatchString(pattern, levels[i]); !matches { // package testing has checked it
+			return false
+		}
+	}
+	return true
+}
+
+// splitPattern splits a regular expression at a separator outside of brackets, as go help testflag describes.
+func splitPattern(pattern string, separator byte) (parts []string) {
+	start, depth := 0, 0
+	for i := 0; i < len(pattern); i++ {
+		switch pattern[i] {
+		case '\\':
+			i++
+		case '(', '[':
+			depth++
+		case ')', ']':
+			depth--
+		case separator:
+			if depth == 0 {
+				parts = append(parts, pattern[start:i])
+				start = i + 1
+			}
+		}
+	}
+	return append(parts, pattern[start:])
+}
