@@ -19,6 +19,7 @@ import (
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -40,6 +41,11 @@ func (rg *regressions) loadSaved() {
 	rg.saved, err = saved.Load(rg.test, rg.console.noticeOnce)
 	if err != nil {
 		rg.t.Errorf("dst: %v", err)
+	}
+	for _, name := range testbin.NamedSaved(rg.test.Name) {
+		if err := saved.CheckExists(rg.test, name); err != nil {
+			rg.t.Errorf("dst: %v", err)
+		}
 	}
 }
 

@@ -65,6 +65,20 @@ func Load(t artifact.Test, warn func(notice.Notice)) (list []*Failure, failed er
 	return list, failed
 }
 
+// CheckExists returns an error unless some call of Run in a test has a saved failure with a name. A test
+// runner would take the lack of its subtest for a success.
+func CheckExists(t artifact.Test, name string) error {
+	for _, dir := range dirs(artifact.Test{Name: t.Name}) {
+		_, err := os.Lstat(filepath.Join(dir, name))
+		ofLaterCalls, _ := filepath.Glob(filepath.Join(dir+"@*", name))
+		if err == nil || len(ofLaterCalls) > 0 {
+			return nil
+		}
+	}
+	const format = "-run: expected the saved failure %s in %s, found none; a search may have replaced it, so run the test with -dst.seeds=kept"
+	return fmt.Errorf(format, name, dirs(t)[0])
+}
+
 // Lock keeps other processes from saving a failure of the test, until unlock is called.
 func Lock(t artifact.Test) (unlock func(), err error) {
 	dir := dirs(t)[0]

@@ -13,21 +13,15 @@ var (
 
 	// seedName matches the subtest of a seed, or another choice after it, as in seed=(7|9).
 	seedName = regexp.MustCompile(`^(?:seed=)?(\d+)(?:#\d+)?$`)
+
+	savedName = regexp.MustCompile(`^kept=([\d-]+)(?:#\d+)?$`)
 )
 
 // NamedSeeds returns the seeds of a test that -run names, as in TestX/seed=77. It returns nil if the flag
 // selects other seeds too, and so only filters the seeds that run anyway.
 func NamedSeeds(test string) (seeds dialect.Seeds) {
-	levels := strings.Split(test, "/")
-	for _, alternative := range splitPattern(Flag("run"), '|') {
-		patterns := splitPattern(alternative, '/')
-		if !matchLevels(patterns, levels) {
-			continue
-		}
-		if len(patterns) <= len(levels) {
-			return nil
-		}
-		names := quoting.Replace(patterns[len(levels)])
+	for _, pattern := range subtestPatterns(test) {
+		names := quoting.Replace(pattern)
 		named := seedsIn(names)
 		if named == nil && !strings.HasPrefix(names, "kept=") {
 			return nil
@@ -35,6 +29,29 @@ func NamedSeeds(test string) (seeds dialect.Seeds) {
 		seeds = seeds.With(named)
 	}
 	return seeds
+}
+
+// NamedSaved returns the saved failures of a test that -run names in full, as in TestX/^kept=77$.
+func NamedSaved(test string) (files []string) {
+	for _, pattern := range subtestPatterns(test) {
+		match := savedName.FindStringSubmatch(quoting.Replace(pattern))
+		if match != nil && strings.HasSuffix(pattern, "$") {
+			files = append(files, match[1])
+		}
+	}
+	return files
+}
+
+// subtestPatterns returns the parts of -run that each select some subtests of a test.
+func subtestPatterns(test string) (list []string) {
+	levels := strings.Split(test, "/")
+	for _, alternative := range splitPattern(Flag("run"), '|') {
+		patterns := append(splitPattern(alternative, '/'), "") // which matches all
+		if matchLevels(patterns, levels) {
+			list = append(list, patterns[min(len(levels), len(patterns)-1)])
+		}
+	}
+	return list
 }
 
 // seedsIn returns the seeds of an unquoted pattern that lists nothing but their names, or else nil.

@@ -49,7 +49,7 @@ func TestPatternsOfSeeds(t *testing.T) {
 		`Child/^seed=50$|Child/^seed=60$`:       {"50", "60"},
 		`TestOther/^seed=50$|TestChild/^seed=2`: {"2", "2"},
 		`TestOther/^seed=50$|TestChild`:         {"1", "2", "3", "1", "2", "3"},
-		`Child/^seed=50$|Child/^kept=1$`:        {"50"},
+		`Child/^seed=50$|Child/^kept=`:          {"50"},
 		`TestChild/^seed=[23]$`:                 {"2", "3"},
 	} {
 		r := child.Run(t, "unlucky", "-test.run="+pattern).Passes(t)
@@ -61,4 +61,16 @@ func TestPatternsOfSeeds(t *testing.T) {
 			t.Errorf("-run %s has run the seeds %v, want %v", pattern, ran, want)
 		}
 	}
+}
+
+// A search may replace a saved failure by one with another name, before a test runner repeats its subtest.
+func TestReplacedFailureDoesNotPassByItsName(t *testing.T) {
+	t.Parallel()
+	const byName = "-test.run=^TestChild$/^kept=14$"
+	p := newProject(t, "lose unless repeated")
+	p.run("-dst.seed=14").Has(t)
+	p.run(byName).Has(t, "the datagram is lost")
+	p.run("FIXED=1", byName).Passes(t)
+	p.run("SENDER=c", "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/kept=14 ", "it is now saved as")
+	p.run("SENDER=c", byName).Has(t, "expected the saved failure 14")
 }

@@ -43,7 +43,7 @@ func TestWorkThatOutlivesTheBodyCounts(t *testing.T) {
 
 func TestNoSeedChecked(t *testing.T) {
 	child.Run(t, "always-skips", "-test.v").Passes(t).Says(t, "--- SKIP: TestChild ", "under every seed")
-	child.Run(t, "quick", "-test.v", "-test.run=TestChild/seed=99").Passes(t).Says(t, "--- SKIP: TestChild ", "excluded every seed")
+	child.Run(t, "quick", "-test.v", "-test.run=TestChild/seed=9[89]").Passes(t).Says(t, "--- SKIP: TestChild ", "excluded every seed")
 	oldProject(t, "always-skips").run("-dst.verify").Passes(t).HasNot(t, "confidence")
 }
 
