@@ -125,6 +125,7 @@ func (s *simulation) file(name string) string { return filepath.Join(s.dir, name
 // command returns a command that runs the binary.
 func (s *simulation) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, s.file("observer.test"), args...)
+	cmd.SysProcAttr = gocmd.EndWithParent()
 	cmd.Dir = s.dir
 	cmd.Env = slices.DeleteFunc(append(cmd.Environ(), "TMPDIR="+s.dir, observer.DirVariable+"="+s.test.cwd), func(v string) bool {
 		return strings.HasPrefix(v, "DST_") && !strings.HasPrefix(v, "DST_LIMITS=") && !strings.HasPrefix(v, installed.PathVariable+"=")

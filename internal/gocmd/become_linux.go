@@ -15,5 +15,5 @@ func become(argv, env []string) error {
 	return fmt.Errorf("cannot run %s: %w; check the Go installation", argv[0], syscall.Exec(argv[0], argv, env))
 }
 
-// endWithParent returns the attributes of a child that is killed when this process is.
-func endWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
+// EndWithParent returns the attributes of a child that is killed when this process is.
+func EndWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

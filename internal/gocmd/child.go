@@ -52,7 +52,7 @@ func runChild(argv, env []string, stdout io.Writer) error {
 	defer stop()
 
 	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Env, cmd.SysProcAttr = env, endWithParent()
+	cmd.Env, cmd.SysProcAttr = env, EndWithParent()
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, stdout, os.Stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot run %s: %w; check the Go installation", argv[0], err)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/report"
@@ -114,6 +115,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	}
 	cmd := exec.CommandContext(limited, linked.binary, "-test.timeout=0")
 	cmd.Dir, cmd.WaitDelay = p.Dir, time.Second
+	cmd.SysProcAttr = gocmd.EndWithParent()
 	cmd.Stdout, cmd.Stderr = cmp.Or[io.Writer](stdout, &proc.output), &proc.output
 	// The runtime and the descriptors of protocol buffers are initialized in the real process.
 	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), s.realVariables()...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
