@@ -57,16 +57,16 @@ func (*PostponedError) Error() string { return "the run still has too many fault
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
 	"something outside the simulation")
 
-// ErrNearLimit takes the place of [ErrNotReproduced] for a run that has exceeded a limit.
-var ErrNearLimit = errors.New("a second run of the seed stayed within the limit; memory and spins are measured " +
+// ErrNearLimit takes the place of [ErrNotReproduced] if one of the two runs has exceeded a limit.
+var ErrNearLimit = errors.New("only one of two runs of the seed stayed within the limit; memory and spins are measured " +
 	"in real time, so a run near their limits may pass or fail")
 
 // ErrNeedsNoFault ends a diagnosis whose [Budget] says to screen the run.
 var ErrNeedsNoFault = errors.New("the run also fails without its faults")
 
 // NotReproduced returns the error for a failure that a rerun did not have.
-func NotReproduced(kind event.FailureKind) error {
-	if kind == event.Runaway {
+func NotReproduced(kind event.FailureKind, rerun *trial.Outcome) error {
+	if kind == event.Runaway || rerun.RanAway() {
 		return ErrNearLimit
 	}
 	return ErrNotReproduced
@@ -228,7 +228,7 @@ func (q *inquiry) recordMinimized() error {
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true, Inputs: len(q.inputs.Keys) > 0}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {
-		return NotReproduced(q.search.Options().Target.Kind)
+		return NotReproduced(q.search.Options().Target.Kind, q.shown)
 	}
 	q.search.Accept(q.search.Plan(), summary.Decisions)
 	q.examine(q.shown.Events, q.shown.Failures[0])

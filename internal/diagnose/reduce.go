@@ -20,12 +20,13 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 		usual = max(usual, own+time.Second)
 	}
 	original := shrink.New(shrink.Options{Target: c.Failed.Summary()})
+	var o *trial.Outcome
 	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, fullWait, 0} {
 		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
 		if patience > 0 {
 			in.SpinLimit = c.spinLimit()
 		}
-		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true, Inputs: true}})
+		o = c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true, Inputs: true}})
 		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
 		mayDiffer := o.Hurried || c.Failed.RanAway()
 		if same || mayDiffer && original.Fails(o.Summary()) {
@@ -35,7 +36,7 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 			break
 		}
 	}
-	return nil, 0, NotReproduced(c.Failed.Failures[0].Kind)
+	return nil, 0, NotReproduced(c.Failed.Failures[0].Kind, o)
 }
 
 // SpinLimit is the time after which a rerun of a spin is stopped.

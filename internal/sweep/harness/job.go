@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -175,12 +176,13 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 	if dg.set.Diagnose != "" {
 		dg.console.notice(notice.NotRepeated.With(x.Seed, testbin.Code()))
 	}
+	err := diagnose.NotReproduced(x.Symptom.Kind, r.out)
 	for _, rep := range s.Reports {
 		if rep.Seed == x.Seed && !x.Later() {
-			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.NotReproduced(x.Symptom.Kind).Error())
+			rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
 		}
 	}
-	if !x.Later() { // ignoring the earlier failures can change a run
+	if !x.Later() && errors.Is(err, diagnose.ErrNotReproduced) { // ignoring the earlier failures can change a run
 		dg.compareOnce(r.input, x.Symptom)
 	}
 	return nil

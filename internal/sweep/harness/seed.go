@@ -108,7 +108,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 		return r
 	}
 	h.endTest(t, r, remote)
-	if failedInWorker && r.out.Fingerprint() != remote.Run.Fingerprint { // it has failed again by chance
+	if failedInWorker && r.departsFrom(remote) { // it has failed again by chance
 		h.diagnoser.compareOnce(r.input, cause.Of(&r.out.Failures[0]))
 	}
 	return r

@@ -72,6 +72,13 @@ func (r *run) repeats(remote *sweep.Result) bool {
 	return mayBeNearLimit || cause.Of(theirs).Same(cause.Of(ours))
 }
 
+// departsFrom reports whether a run has other steps than the one in a worker. A limit may end either at any step.
+func (r *run) departsFrom(remote *sweep.Result) bool {
+	isRunaway := func(f event.Failure) bool { return f.Kind == event.Runaway }
+	ranAway := r.out.RanAway() || slices.ContainsFunc(remote.Run.Failures, isRunaway)
+	return !ranAway && r.out.Fingerprint() != remote.Run.Fingerprint
+}
+
 // endUnrepeated records and reports the failure of a worker's run, which the local run of its seed
 // has not had. Nothing of the local run is shown but its verdict.
 func (h *harness) endUnrepeated(t *testing.T, local *run, remote *sweep.Result) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -190,4 +191,40 @@ func TestFailureWithBytesRepeats(t *testing.T) {
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "prints bytes", nil, "-dst.seeds=60", "-dst.workers=2", diagnosed)
 	r.Has(t, "seed 14 failed", "seed 15 failed").HasNot(t, "does not repeat", "in a worker", "no diagnosis")
+}
+
+func init() {
+	child.Tests["fails near the limit"] = func(t *testing.T) {
+		const most = 64 << 20
+		worker := inWorker()
+		runs := 0 // of seed 14 in this process
+		dst.Run(t, func(w *dst.World) {
+			if w.Seed() != 14 {
+				return
+			}
+			runs++
+			exceedIf := func(run string) {
+				if os.Getenv("EXCEEDS") == run {
+					runtime.KeepAlive(make([]byte, most+1))
+				}
+			}
+			if !worker {
+				exceedIf(strconv.Itoa(runs))
+			}
+			w.Failf("a write was lost")
+			if worker {
+				exceedIf("worker")
+			}
+			pause(time.Second)
+		}, dst.Seeds(1), dst.LimitResources(dst.Resources{Memory: most}))
+	}
+}
+
+// Memory is measured in real time, so a run that its limit ends says nothing about the seed's other runs.
+func TestRunAtLimitIsNotCompared(t *testing.T) {
+	t.Parallel()
+	for _, run := range []string{"worker", "2", "3"} {
+		r := child.RunIn(t, t.TempDir(), "fails near the limit", []string{"EXCEEDS=" + run}, "-dst.seeds=60", "-dst.workers=1", diagnosed)
+		r.Has(t, "a write was lost").HasNot(t, "does not repeat", "outside the simulation")
+	}
 }

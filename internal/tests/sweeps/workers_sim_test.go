@@ -239,5 +239,5 @@ func TestFirstFailureAtOnce(t *testing.T) {
 // Memory is measured in real time, so the program is not to blame if only a worker exceeds the limit.
 func TestWorkerExceedsLimit(t *testing.T) {
 	r := child.Run(t, "dealt-near-limit", "-dst.seeds=60", "-dst.workers=2")
-	r.Has(t, "exceeded the memory limit", "a second run of the seed stayed within the limit").HasNot(t, "outside the simulation")
+	r.Has(t, "exceeded the memory limit", "only one of two runs of the seed stayed within the limit").HasNot(t, "outside the simulation")
 }
