@@ -283,7 +283,7 @@ func (h *Host) Stdin(text string) *Host {
 }
 
 // MaxFiles sets how many descriptors a process of the host may have open
-// (RLIMIT_NOFILE, soft and hard) from its next boot on, the three standard ones
+// (RLIMIT_NOFILE, soft and hard), now and whenever it boots again, the three standard ones
 // included; by default 4096. One more fails with EMFILE, "too many open files". It
 // panics if n is not from 1 to 65536.
 func (h *Host) MaxFiles(n int) *Host {
@@ -294,6 +294,9 @@ func (h *Host) MaxFiles(n int) *Host {
 	sched.Enter()
 	defer sched.Leave()
 	h.maxFiles = uint64(n)
+	if p := h.m.Process(); p != nil {
+		p.SetDescriptorLimit(h.maxFiles)
+	}
 	return h
 }
 

@@ -46,6 +46,9 @@ func (s *system) init(w *World) {
 	s.k = kernel.New(w.sw, w.net)
 	s.k.Sent = track.Keep
 	s.k.ClosedByTest = w.noteClosedByTest
+	s.k.OutOfFiles = func(m *sched.Machine, limit uint64) {
+		w.out.Note(fmt.Sprintf("host %s reached its limit of %d open files; Host.MaxFiles or setrlimit raises it", m.Name(), limit))
+	}
 	if w.config.antithesis {
 		s.k.Reporter = &kernel.Reporter{Variable: antithesis.Variable, Line: func(m *sched.Machine, line []byte) {
 			h, _ := m.Owner.(*Host)

@@ -75,6 +75,7 @@ func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }
 
 func (*process) LiftDescriptorLimit()               {}
+func (*process) SetDescriptorLimit(uint64)          {}
 func (*process) Descriptors() []descriptor.Open     { return nil }
 func (*process) Scheduled() *sched.Process          { return nil }
 func (*process) WatchOpens(func() []hook.Goroutine) {}

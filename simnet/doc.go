@@ -17,8 +17,9 @@
 // [Network.AddHost] declares a host. It has the interfaces lo (127.0.0.1/8,
 // ::1) and eth0 (10.0.0.1/16 and fd00::1/64, counting up in order of
 // declaration). Every host has the names of all hosts in its /etc/hosts; other names are
-// looked up at the name server. There is no router: an address outside of these networks is
-// unreachable (ENETUNREACH). There are no link-local IPv6 addresses.
+// looked up at the name server. There is no router: a packet to an address outside of these networks
+// fails with ENETUNREACH. But a UDP socket can connect to one, as with a default route, and then has
+// the address of eth0. There are no link-local IPv6 addresses.
 //
 // # Links
 //

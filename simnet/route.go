@@ -11,16 +11,25 @@ type route struct {
 	src     netip.Addr // source address
 	cast    cast
 	local   bool  // does not leave the host
+	outside bool  // the default route, which gives a source address but carries no packets
 	ifindex int   // the interface it leaves by, or that owns a local address
 	path    *path // to the host that has the address, or a NAT; nil if none has, or cast is not unicast
 	beyond  *path // the next, if that leads to a NAT
 }
 
-// route finds the route to dst. If src is not valid, route chooses one. Oif is the interface
-// that the program asks for, or 0. Groups and 255.255.255.255 need an entry in Linux's routing
-// table, which machines usually have: here they go through eth0. There is no route to
-// other networks.
-func (s *Stack) route(dst, src netip.Addr, oif int) (r route, errno syscall.Errno) {
+// route is lookUpRoute for a caller that sends packets, which cannot reach other networks.
+func (s *Stack) route(dst, src netip.Addr, oif int) (route, syscall.Errno) {
+	r, errno := s.lookUpRoute(dst, src, oif)
+	if r.outside {
+		return r, syscall.ENETUNREACH
+	}
+	return r, errno
+}
+
+// lookUpRoute finds the route to dst. If src is not valid, it chooses one. Oif is the interface
+// that the program asks for, or 0. Groups, 255.255.255.255 and other networks need an entry in Linux's
+// routing table, which machines usually have: here they go through eth0.
+func (s *Stack) lookUpRoute(dst, src netip.Addr, oif int) (r route, errno syscall.Errno) {
 	if oif != 0 && oif != lo && oif != eth0 {
 		return r, syscall.ENODEV
 	}
@@ -73,6 +82,8 @@ func (s *Stack) route(dst, src netip.Addr, oif int) (r route, errno syscall.Errn
 				}
 			}
 		}
+	case dst.IsGlobalUnicast() && oif != lo && s.up:
+		r.outside = true
 	default:
 		return r, syscall.ENETUNREACH
 	}
@@ -124,7 +135,7 @@ func (r *route) mtu(n *Network) int {
 // route. It has the effect of connecting a UDP socket and closing it. It is called in kernel context.
 func (s *Stack) ProbeRoute(to netip.Addr) netip.Addr {
 	s.ports++
-	if r, errno := s.route(to, netip.Addr{}, 0); errno == 0 {
+	if r, errno := s.lookUpRoute(to, netip.Addr{}, 0); errno == 0 {
 		return r.src
 	}
 	return netip.Addr{}

@@ -363,7 +363,7 @@ func (u *UDP) resolve(a, src netip.Addr, oif int) (r route, errno syscall.Errno)
 		oif = u.unicastIf
 	}
 	u.s.noteDatagramTo(a)
-	return u.s.route(a, src, oif)
+	return u.s.lookUpRoute(a, src, oif)
 }
 
 // Recv is recvmsg(2): the next datagram, or EAGAIN if there is none. A

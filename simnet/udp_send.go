@@ -150,6 +150,9 @@ func (u *UDP) find(w *way, to netip.AddrPort, c *Control) syscall.Errno {
 		oif = c.Interface
 	}
 	r, errno := u.resolve(a, src, oif)
+	if r.outside {
+		return syscall.ENETUNREACH
+	}
 	if errno != 0 {
 		return errno
 	}

@@ -113,6 +113,9 @@ func (r *Result) indexTest(o *ci.Occurrence, l *listing) page.Test {
 	if message := o.Failures[0].Message; message != l.findings[0].Cause {
 		t.Lines = append([]string{message}, t.Lines...)
 	}
+	for _, gap := range l.findingOf(o).Gaps {
+		t.Lines = append(t.Lines, "not simulated: "+gap)
+	}
 	if o.Page != "" {
 		t.Page = relativeTo(filepath.Dir(r.Page), o.Page)
 	}

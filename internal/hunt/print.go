@@ -101,7 +101,11 @@ const briefCause = 100 // bytes
 func (b layout) describe(l *listing) string {
 	w := new(strings.Builder)
 	fmt.Fprintf(w, "  %s\n", l.title())
-	for _, gap := range l.findings[0].Gaps {
+	var gaps []string
+	for _, f := range l.findings {
+		gaps = extend(gaps, f.Gaps)
+	}
+	for _, gap := range gaps {
 		fmt.Fprintf(w, "    not simulated: %s\n", gap)
 	}
 	var others []string

@@ -46,8 +46,13 @@ var programs = []struct {
 		return status(err)
 	}},
 	{"/bin/sleep", func() int {
-		seconds, err := strconv.ParseFloat(os.Args[1], 64)
-		time.Sleep(time.Duration(seconds * float64(time.Second)))
+		d, err := time.ParseDuration(os.Args[1])
+		if err != nil { // it has no unit
+			var seconds float64
+			seconds, err = strconv.ParseFloat(os.Args[1], 64)
+			d = time.Duration(seconds * float64(time.Second))
+		}
+		time.Sleep(d)
 		return status(err)
 	}},
 	{"/bin/hostname", func() int {

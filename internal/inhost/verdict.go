@@ -143,6 +143,9 @@ func (s *seedState) finish(o *trial.Outcome) {
 		s.explain(request.Module)
 		s.blame(o.Failures[0], nil, request.Test)
 	}
+	if s.panic != nil && strings.Contains(s.panic.Detail, "unix.(*FdSet).") { // no system call could report it
+		o.Gaps = append(o.Gaps, "host "+hostName+": select: descriptor numbers that fit an fd_set")
+	}
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	facts.Start, facts.Crossing = o.Clock.Start, o.Clock.Crossing != nil

@@ -12,6 +12,7 @@ import (
 const (
 	rawFork    = "fork as a raw system call; use package os/exec"
 	noSignalfd = "signal descriptors; use package os/signal"
+	noHandlers = "signal handlers; use package os/signal"
 )
 
 // commonCalls has the rows of [calls] that all architectures share. The columns are those of
@@ -126,7 +127,7 @@ var commonCalls = callTable{
 			return 0, syscall.EINVAL
 		}
 		n, errno := p.inodeAt(atCWD, c.Ptr[0], 0)
-		return truncate(n, errno, int64(c.Arg[1]))
+		return p.truncate(n, errno, int64(c.Arg[1]))
 	}},
 	syscall.SYS_FTRUNCATE: {"ftruncate", args{aFD, aSize}, filecall.Truncate, slowWrite, (*Process).sysFtruncate},
 	syscall.SYS_FSYNC:     {"fsync", args{aFD}, filecall.Sync, slowSync, bind((*Process).sysFsync, false)},
@@ -333,12 +334,12 @@ var commonCalls = callTable{
 	syscall.SYS_TKILL:  {"tkill", args{}, 0, 0, (*Process).sysThreadKill},
 	syscall.SYS_TGKILL: {"tgkill", args{}, 0, 0, (*Process).sysThreadKill},
 	syscall.SYS_TIMES:  {"times", args{aPtr}, 0, 0, (*Process).sysTimes},
-	// Signals follow package os/signal (signal.go). A program's own handlers and masks are ignored.
-	syscall.SYS_RT_SIGPROCMASK: {"rt_sigprocmask", args{aNum, aPtr, aPtr}, 0, 0, returns(0, 0)},
-	syscall.SYS_RT_SIGACTION:   {"rt_sigaction", args{aNum, aPtr, aPtr}, 0, 0, returns(0, 0)},
-	syscall.SYS_SIGALTSTACK:    {"sigaltstack", args{aPtr, aPtr}, 0, 0, returns(0, 0)},
-	syscall.SYS_PRCTL:          {"prctl", args{}, 0, 0, returns(0, 0)},
-	syscall.SYS_SETPRIORITY:    {"setpriority", args{}, 0, 0, returns(0, 0)},
+	// Signals follow package os/signal (signal.go).
+	syscall.SYS_RT_SIGPROCMASK: {"rt_sigprocmask", args{aNum, aPtr, aPtr}, 0, 0, ignores("a signal mask")},
+	syscall.SYS_RT_SIGACTION:   {"rt_sigaction", args{aNum, aPtr, aPtr}, 0, 0, refuses(syscall.ENOSYS, noHandlers)},
+	syscall.SYS_SIGALTSTACK:    {"sigaltstack", args{aPtr, aPtr}, 0, 0, refuses(syscall.ENOSYS, noHandlers)},
+	syscall.SYS_PRCTL:          {"prctl", args{}, 0, 0, (*Process).sysPrctl},
+	syscall.SYS_SETPRIORITY:    {"setpriority", args{}, 0, 0, ignores("a priority")},
 	// The result is 20 minus the nice value.
 	syscall.SYS_GETPRIORITY: {"getpriority", args{}, 0, 0, returns(20, 0)},
 	// Goroutines move between threads, so exit ends the whole process too.

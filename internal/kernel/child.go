@@ -5,6 +5,7 @@ package kernel
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -186,6 +187,14 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 		p.unsupported(syscall.SYS_CLONE, 1, "a child process with chroot, ptrace, namespaces or a cgroup")
 		return nil, syscall.EPERM
 	}
+	if len(sys.AmbientCaps) > 0 || sys.UidMappings != nil || sys.GidMappings != nil {
+		p.unsupported(syscall.SYS_CLONE, 2, "a child process with ambient capabilities or mapped IDs")
+		return nil, syscall.EPERM
+	}
+	if sys.Setctty || sys.Noctty || sys.Foreground {
+		p.unsupported(syscall.SYS_CLONE, 3, "a child process with a controlling terminal")
+		return nil, syscall.ENOTTY
+	}
 	dir := p.cwd
 	if attr.Dir != "" {
 		n, errno := p.fs.Lookup(p.cwd, attr.Dir, true)
@@ -202,6 +211,7 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 		// A test that registers programs knows that there are others: its hosts
 		// get the errors of Linux. One that registers none gets an explanation.
 		if errno != 0 && len(p.k.programs) > 0 {
+			p.reportMissingProgram(argv0, errno)
 			return nil, errno // the host has programs, and this is none of them
 		}
 		return nil, p.refuseExec("fork/exec", argv0)
@@ -226,14 +236,19 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 	c.setExe(p.fileAt(dir, argv0))
 	// A child is in its parent's group, unless the parent asks for another one
 	// (Setpgid) or for a session (Setsid), which has a group of its own.
-	if sys.Setsid || sys.Setpgid && sys.Pgid == 0 || sys.Foreground && sys.Pgid == 0 {
+	if sys.Setsid || sys.Setpgid && sys.Pgid == 0 {
 		c.pgid = c.pid
 	} else if sys.Setpgid {
 		c.pgid = sys.Pgid
 	}
 	if cred := sys.Credential; cred != nil {
 		c.creds = creds{uid: [3]uint32{cred.Uid, cred.Uid, cred.Uid}, gid: [3]uint32{cred.Gid, cred.Gid, cred.Gid}}
+		c.creds.groups = slices.Clone(cred.Groups)
+		if cred.NoSetGroups {
+			c.creds.groups = p.creds.groups
+		}
 	}
+	c.deathSignal = sys.Pdeathsig
 	// The child gets the environment that attr has and nothing of its parent's:
 	// package os/exec has put it together.
 	c.setEnv(attr.Env)
@@ -311,6 +326,9 @@ func (p *Process) child(match func(c *Process) bool) (dead *Process, any bool) {
 // waitChild is what wait4 and waitid have in common. It returns nil without an
 // error if all children are alive and the call is not to wait (WNOHANG).
 func (p *Process) waitChild(c *Call, options uintptr, match func(c *Process) bool) (*Process, syscall.Errno) {
+	if options&(syscall.WUNTRACED|syscall.WCONTINUED) != 0 {
+		p.Ignores(c.Trap, "waiting for a child to stop or continue")
+	}
 	dead, any := p.child(match)
 	switch {
 	case dead != nil:
@@ -442,6 +460,9 @@ func (p *Process) sysWaitid(c *Call) (uintptr, syscall.Errno) {
 // caller's group (0), all others (-1), or a group (less than -1). Zombies are
 // among them: to signal one succeeds and does nothing.
 func (p *Process) targets(pid int) (list []*Process) {
+	if pid == initPID {
+		return []*Process{p.m.initProcess()}
+	}
 	for _, q := range p.m.processes() {
 		switch {
 		case pid > 0 && q.pid == pid, pid == 0 && q.pgid == p.pgid, pid < -1 && q.pgid == -pid, pid == -1 && q != p:
@@ -449,4 +470,15 @@ func (p *Process) targets(pid int) (list []*Process) {
 		}
 	}
 	return list
+}
+
+// byPID returns the process with a number, p itself for 0, or nil.
+func (p *Process) byPID(pid int) *Process {
+	if pid == 0 {
+		return p
+	}
+	if list := p.targets(pid); pid > 0 && len(list) > 0 {
+		return list[0]
+	}
+	return nil
 }

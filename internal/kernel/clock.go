@@ -109,6 +109,10 @@ func (p *Process) sysSleep(c *Call, arg int, clock int, flags uintptr) (uintptr,
 	if errno := get(&ts, c.Ptr[arg]); errno != 0 {
 		return 0, errno
 	}
+	switch clock {
+	case clockThreadCPU, clockMonotonicRaw, clockRealtimeCoarse, clockMonoCoarse:
+		return 0, syscall.EOPNOTSUPP
+	}
 	// The clock is also checked for a relative sleep, which does not read it.
 	base, errno := p.clock(clock)
 	if errno != 0 {

@@ -20,6 +20,7 @@
 //	wait.go, poll.go             how a call waits; the runtime's network poller
 //	process.go, child.go, exit.go, identity.go, signal.go, pidfd.go
 //	                             processes, from fork to wait
+//	rlimit.go, prctl.go          their limits and options
 //	fdtable.go                   descriptors, dup, close, fcntl
 //	open.go, file.go, stat.go, fileinfo.go, lock.go, inotify.go, mapping.go, memfd.go
 //	                             files of the disk
@@ -80,7 +81,7 @@
 //
 // A process may run a real executable instead of Go code: see guest.go.
 //
-// What /proc tells is in rootfs.go and procfs.go.
+// What /proc tells is in rootfs.go and procfs.go; missing.go reports what it lacks.
 //
 // # Sockets
 //
@@ -105,7 +106,7 @@
 //
 // Not there: urgent data of Unix sockets (MSG_OOB), which TCP has; pipes of packets
 // (O_DIRECT); signalfd in Go programs. splice answers as for files that cannot do it. Signal masks
-// are ignored. Simulated descriptors are greater than any number that an fd_set of
+// are ignored, and reported. Simulated descriptors are greater than any number that an fd_set of
 // 1024 bits can hold, so select(2) is mostly of use for its timeout.
 //
 // # Files, locks and mappings

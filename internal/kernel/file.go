@@ -69,7 +69,7 @@ func (f *file) readAt(b []byte, off int64) (int, syscall.Errno) {
 
 // writeAt writes b, which is the program's memory, to a file of the disk. It
 // returns how much was written and where that ended.
-func (f *file) writeAt(b []byte, off int64) (n int, end int64, errno syscall.Errno) {
+func (p *Process) writeAt(f *file, b []byte, off int64) (n int, end int64, errno syscall.Errno) {
 	if !f.writable() {
 		return 0, off, syscall.EBADF
 	}
@@ -77,6 +77,10 @@ func (f *file) writeAt(b []byte, off int64) (n int, end int64, errno syscall.Err
 	// its manual page.
 	if f.flags&syscall.O_APPEND != 0 && f.node.Kind() == simfs.Regular && len(b) > 0 {
 		off = f.node.Size()
+	}
+	b, errno = p.withinSizeLimit(f.node, b, off)
+	if errno != 0 {
+		return 0, off, errno
 	}
 	if !f.aligned(b, off) {
 		return 0, off, syscall.EINVAL
@@ -166,7 +170,7 @@ func (p *Process) writeFile(f *file, b []byte) (int, syscall.Errno) {
 		}
 		return len(b), 0
 	}
-	n, end, errno := f.writeAt(b, f.off)
+	n, end, errno := p.writeAt(f, b, f.off)
 	if errno == 0 {
 		f.off = end
 	}
@@ -238,7 +242,7 @@ func (p *Process) sysPositioned(c *Call, write bool) (uintptr, syscall.Errno) {
 	switch {
 	case errno != 0:
 	case write:
-		n, _, errno = f.writeAt(b, off)
+		n, _, errno = p.writeAt(f, b, off)
 		f.notifyIO(n, simfs.EventModify)
 	default:
 		n, errno = f.readAt(b, off)
@@ -349,7 +353,7 @@ func (p *Process) sysVector(c *Call, write, positioned bool) (uintptr, syscall.E
 		case f.kind == kindConsole:
 			n, errno = p.readFile(f, b)
 		case write:
-			n, off, errno = f.writeAt(b, off)
+			n, off, errno = p.writeAt(f, b, off)
 		default:
 			n, errno = f.readAt(b, off)
 			off += int64(n)
@@ -446,8 +450,8 @@ func (p *Process) sysGetdents(c *Call) (uintptr, syscall.Errno) {
 	used := 0
 	for _, entry := range p.m.unlisted(f) {
 		name := entry.name
-		n := f.node.Entry(name)
-		if n == nil {
+		n, errno := p.fs.Lookup(f.node, name, false)
+		if errno != 0 {
 			f.off = entry.next
 			continue // removed since the listing began
 		}

@@ -197,7 +197,7 @@ func (p *Process) sysCopyFileRange(c *Call) (uintptr, syscall.Errno) {
 		part := p.scratch[:min(n-done, int64(len(p.scratch)))]
 		got, errno := in.node.ReadAt(part, offs[0]+done)
 		if errno == 0 && got > 0 {
-			got, _, errno = out.writeAt(part[:got], offs[1]+done)
+			got, _, errno = p.writeAt(out, part[:got], offs[1]+done)
 		}
 		if errno != 0 && done == 0 {
 			return 0, errno

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -68,10 +67,9 @@ func (p *Process) Adopt(g Guest) {
 	p.guest = g
 	// C programs use descriptors as array indexes, so their numbers must be small.
 	p.high, p.std, p.base, p.lowest = slices.Clone(p.std), nil, 0, 0
-	if m := p.m; !m.hadGuest {
-		m.hadGuest, m.guestFiles = true, make([]*simfs.Inode, len(guestFiles))
-		hook.Of(m.fs).Fallback = m.guestFile
-		p.fs.MountMemory()
+	p.m.hadGuest = true
+	if !p.m.hasShm {
+		p.m.mountShm()
 	}
 }
 

@@ -4,8 +4,8 @@ package kernel
 
 import "github.com/dstkit/dst/simfs"
 
-// guestFiles make the files that installed programs expect. A machine has them once a guest has run,
-// unless its disk has a file of that name.
+// guestFiles make the files that installed programs expect. A machine has them unless its disk has
+// a file of that name.
 var guestFiles = [...]struct {
 	dir, name string
 	create    func(dir *simfs.Inode) *simfs.Inode
@@ -14,6 +14,24 @@ var guestFiles = [...]struct {
 	{"/", "sys", makeSys, false},
 	{"/var", "run", makeVarRun, false},
 	{"/etc", "localtime", makeLocaltime, true}, // it would rename the time zone of Go code
+}
+
+// fallback returns a file of the system that is made when a lookup needs it, or nil. Such files do
+// not change the inode numbers of the others, on which saved failures depend.
+func (m *Machine) fallback(dir *simfs.Inode, name string) *simfs.Inode {
+	switch {
+	case name == "self" && dir.Where() == "/proc":
+		return m.procSelf(dir)
+	case name == "shm" && dir.Where() == "/dev":
+		m.mountShm()
+		return dir.Entry(name)
+	}
+	return m.guestFile(dir, name)
+}
+
+func (m *Machine) mountShm() {
+	m.hasShm = true
+	m.fs.MountMemory()
 }
 
 // guestFile returns one of guestFiles, or nil.

@@ -9,88 +9,6 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// Resource limits by number; package syscall names a few of them.
-const (
-	rlimitStack = 3
-	rlimitCore  = 4
-	rlimits     = 16
-)
-
-// limit returns a resource limit. Only that of open files has an effect; the
-// others have the values of a usual system, so that programs that print or copy
-// them go on.
-func (p *Process) limit(resource int) rlimit {
-	const none = ^uint64(0)
-	switch resource {
-	case syscall.RLIMIT_NOFILE:
-		return p.nofile
-	case rlimitStack:
-		return rlimit{8 << 20, none}
-	case rlimitCore:
-		return rlimit{0, none}
-	}
-	return rlimit{none, none}
-}
-
-// sysPrlimit is prlimit(2). Of other processes it knows nothing.
-func (p *Process) sysPrlimit(c *Call) (uintptr, syscall.Errno) {
-	if pid := int(int32(c.Arg[0])); pid != 0 && pid != p.pid {
-		return 0, syscall.ESRCH
-	}
-	resource := int(c.Arg[1])
-	if resource < 0 || resource >= rlimits {
-		return 0, syscall.EINVAL
-	}
-	old := p.limit(resource)
-	if c.Ptr[2] != nil {
-		if errno := p.setLimit(c, resource, 2); errno != 0 {
-			return 0, errno
-		}
-	}
-	if c.Ptr[3] != nil {
-		return 0, put(c.Ptr[3], &old)
-	}
-	return 0, 0
-}
-
-// setLimit reads a struct rlimit and sets it. Raising a hard limit needs privilege,
-// and nobody may raise that of open files above fs.nr_open (getrlimit(2)).
-func (p *Process) setLimit(c *Call, resource, arg int) syscall.Errno {
-	var l rlimit
-	if errno := get(&l, c.Ptr[arg]); errno != 0 {
-		return errno
-	}
-	if l.cur > l.max {
-		return syscall.EINVAL
-	}
-	// A deployed server starts as root or with a high limit, so a guest may raise the default one.
-	mayRaise := p.creds.uid[1] == 0 || p.guest != nil && p.m.first.opts.NoFile == 0
-	if l.max > p.limit(resource).max && !mayRaise {
-		return syscall.EPERM
-	}
-	if resource != syscall.RLIMIT_NOFILE {
-		return 0
-	}
-	if l.max > fdRange {
-		return syscall.EPERM // more than fs.nr_open
-	}
-	p.nofile = l
-	return 0
-}
-
-// sysGetrlimit is getrlimit and, with set, setrlimit.
-func (p *Process) sysGetrlimit(c *Call, set bool) (uintptr, syscall.Errno) {
-	resource := int(c.Arg[0])
-	if resource < 0 || resource >= rlimits {
-		return 0, syscall.EINVAL
-	}
-	if set {
-		return 0, p.setLimit(c, resource, 1)
-	}
-	l := p.limit(resource)
-	return 0, put(c.Ptr[1], &l)
-}
-
 // Hostname returns the name that the host has given itself by sethostname(2),
 // or else the one that the test gave it.
 func (p *Process) Hostname() string {
@@ -187,13 +105,9 @@ func (p *Process) sysCapget(c *Call) (uintptr, syscall.Errno) {
 	if header.pid < 0 {
 		return 0, syscall.EINVAL
 	}
-	of := p
-	if header.pid != 0 {
-		targets := p.targets(int(header.pid))
-		if len(targets) == 0 {
-			return 0, syscall.ESRCH
-		}
-		of = targets[0]
+	of := p.byPID(int(header.pid))
+	if of == nil {
+		return 0, syscall.ESRCH
 	}
 	if c.Ptr[1] == nil {
 		return 0, 0
@@ -365,11 +279,7 @@ func (p *Process) sysSetpgid(c *Call) (uintptr, syscall.Errno) {
 
 // sysGetpgid is getpgid and getsid: sessions and groups are one here.
 func (p *Process) sysGetpgid(c *Call) (uintptr, syscall.Errno) {
-	pid := int(int32(c.Arg[0]))
-	if pid == 0 {
-		return uintptr(p.pgid), 0
-	}
-	for _, q := range p.targets(max(pid, 1)) {
+	if q := p.byPID(int(int32(c.Arg[0]))); q != nil {
 		return uintptr(q.pgid), 0
 	}
 	return 0, syscall.ESRCH

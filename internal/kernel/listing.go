@@ -38,10 +38,13 @@ func (m *Machine) unlisted(f *file) []dirEntry {
 	switch l := f.listing; {
 	case l == nil:
 		var key uint64
-		if !strings.HasPrefix(f.node.Where()+"/", "/proc/") { // procfs has a fixed order
+		names, path := f.node.Names(), f.node.Where()
+		if path == "/proc" {
+			names = slices.Concat(names, m.procNames())
+		} else if !strings.HasPrefix(path, "/proc/") { // procfs has a fixed order
 			key = m.quirk(hook.HashedDirectories)
 		}
-		f.listing = newListing(f.node.Names(), key)
+		f.listing = newListing(names, key)
 	case l.key != 0 && len(l.names) <= maxRelisted && !slices.Equal(l.names, f.node.Names()):
 		f.listing = newListing(f.node.Names(), l.key)
 	}

@@ -31,6 +31,7 @@ type Machine struct {
 
 	first  *Process   // nil while the machine is down
 	others []*Process // that live, or are zombies, in the order of their start
+	init   *Process   // see initProcess
 	pids   int        // how many process IDs have been assigned: see nextPID
 
 	used      limit.Set // see usage.go
@@ -42,7 +43,8 @@ type Machine struct {
 
 	powerLosses int
 	pauses      hook.Pauses
-	hadGuest    bool           // a guest has run here, so each boot mounts /dev/shm
+	hadGuest    bool           // a guest has run here
+	hasShm      bool           // /dev/shm has been used, so each boot mounts it
 	guestFiles  []*simfs.Inode // nil until each is used
 
 	steps            int    // times that the wall clock was set, for timerfds
@@ -76,6 +78,8 @@ func (k *Kernel) NewMachine(name string, owner any) *Machine {
 	hook.Of(m.fs).Runs = m.runs
 	hook.Of(m.fs).ClockLag = m.sinceTick
 	hook.Of(m.fs).ReusesInodes = m.reusesInodes
+	hook.Of(m.fs).Fallback = m.fallback
+	m.guestFiles = make([]*simfs.Inode, len(guestFiles))
 	m.install()
 	k.machines = append(k.machines, m)
 	hook.Of(m.sm).Stepped = m.stepped
@@ -118,7 +122,8 @@ func (m *Machine) Boot(opts Options) *Process {
 	m.stack.PowerOn()
 	m.listened = -1
 	m.hostname, m.inotifyInstances, m.inotifyWatches = "", 0, 0
-	if m.hadGuest {
+	m.init = nil
+	if m.hasShm {
 		m.fs.MountMemory()
 	}
 	if m.pids > 0 && m.quirk(hook.ReusedPIDs) != 0 {
@@ -230,4 +235,19 @@ func (m *Machine) processes() []*Process {
 		return nil
 	}
 	return append([]*Process{m.first}, m.others...)
+}
+
+const initPID = 1
+
+// initProcess returns the parent of the first process and of orphans. It runs nothing, and is there
+// for programs that check on their parent.
+func (m *Machine) initProcess() *Process {
+	if m.init == nil {
+		m.init = &Process{
+			k: m.k, m: m, sp: m.first.sp, pid: initPID, pgid: initPID, started: m.first.started, cwd: m.fs.Root(),
+			args: []string{"/sbin/init"}, opts: Options{Executable: "/sbin/init"},
+			rlimits: defaultLimits(), nofile: rlimit{softFiles, hardFiles},
+		}
+	}
+	return m.init
 }

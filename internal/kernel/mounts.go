@@ -36,13 +36,13 @@ var (
 	installedMount = mount{device: 24, magic: ext4Magic}
 )
 
-// mountOf returns the file system that has n. Until a guest runs, the machine has only its disk.
+// mountOf returns the file system that has n. Until a guest runs, the machine has only its disk and /dev/shm.
 func (m *Machine) mountOf(n *simfs.Inode) *mount {
 	switch {
-	case !m.hadGuest:
-		return &diskMount
 	case n.InMemory():
 		return &shmMount
+	case !m.hadGuest:
+		return &diskMount
 	case n.External() != nil:
 		return &installedMount
 	case n.Kind() == simfs.Regular: // the disk stores it, wherever it is

@@ -70,6 +70,10 @@ func (p *Process) sendUDP(c *Call, s *socket, b []byte, flags int, a *sockaddr, 
 	if flags&syscall.MSG_OOB != 0 {
 		return 0, syscall.EOPNOTSUPP
 	}
+	if flags&msgMore != 0 {
+		p.noteGap(c.Trap, "MSG_MORE on a UDP socket")
+		return 0, syscall.EOPNOTSUPP
+	}
 	if len(b) > maxDatagram {
 		return 0, syscall.EMSGSIZE
 	}
@@ -118,6 +122,9 @@ func (p *Process) sendUDP(c *Call, s *socket, b []byte, flags int, a *sockaddr, 
 		}
 	}
 	n, errno := s.udp.Send(b, to, ctl)
+	if errno == syscall.EINVAL && s.udp.FreeBind {
+		p.noteGap(c.Trap, "sending from an address that the host does not have")
+	}
 	return uintptr(n), errno
 }
 

@@ -195,7 +195,7 @@ func (p *Process) sysOpenat2(c *Call) (uintptr, syscall.Errno) {
 		return 0, errno
 	}
 	const (
-		noXdev  = 0x01 // there is one file system
+		noXdev  = 0x01
 		cached  = 0x20 // everything is
 		known   = noXdev | cached | uint64(simfs.NoMagicLinks|simfs.NoSymlinks|simfs.Beneath|simfs.InRoot)
 		allFlag = syscall.O_ACCMODE | syscall.O_CREAT | syscall.O_EXCL | syscall.O_NOCTTY | syscall.O_TRUNC | syscall.O_APPEND |
@@ -209,6 +209,9 @@ func (p *Process) sysOpenat2(c *Call) (uintptr, syscall.Errno) {
 	case how.flags&^allFlag != 0, how.resolve&^known != 0, how.resolve&both == both, how.mode&^0o7777 != 0,
 		how.mode != 0 && how.flags&(syscall.O_CREAT|oTmpfile) == 0:
 		return 0, syscall.EINVAL
+	}
+	if how.resolve&noXdev != 0 {
+		p.Ignores(c.Trap, "RESOLVE_NO_XDEV")
 	}
 	return p.openAt(c, c.Arg[0], c.Ptr[1], int(how.flags), uint32(how.mode), simfs.Resolve(how.resolve&^(noXdev|cached)))
 }

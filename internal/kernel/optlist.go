@@ -57,7 +57,7 @@ const (
 // Linux; TestEveryOption asks again.
 var optRules = []optRule{
 	{level: solSock, name: syscall.SO_DEBUG, on: onIP},
-	{level: solSock, name: syscall.SO_DONTROUTE, on: onIP}, // there is nothing but the segment
+	{level: solSock, name: syscall.SO_DONTROUTE, on: onIP}, // no packet leaves the segment
 	{level: solSock, name: syscall.SO_OOBINLINE, on: onUDP},
 	{level: solSock, name: syscall.SO_NO_CHECK, on: onTCP},
 	{level: solSock, name: syscall.SO_PRIORITY, on: onIP, form: optNumber, min: anyMin, max: anyMax},
@@ -65,7 +65,7 @@ var optRules = []optRule{
 	{level: solSock, name: soWifiStatus, on: onIP},
 	{level: solSock, name: soNoFCS, on: onIP},
 	{level: solSock, name: soLockFilter, on: onIP},
-	{level: solSock, name: soSelectErrQueue, on: onIP},
+	{level: solSock, name: soSelectErrQueue, on: onIP, missing: "SO_SELECT_ERR_QUEUE is accepted but has no effect"},
 	{level: solSock, name: soBusyPoll, on: onIP, form: optNumber, max: anyMax},
 	{level: solSock, name: soMaxPacingRate, on: onIP, form: optNumber, def: -1, min: anyMin, max: anyMax, missing: "SO_MAX_PACING_RATE is accepted but has no effect"},
 	{level: solSock, name: soIncomingCPU, on: onIP, form: optNumber, def: -1, min: anyMin, max: anyMax},
@@ -98,14 +98,14 @@ var optRules = []optRule{
 	{level: solIPv6, name: ip6MulticastAll, on: onTCP | only6, def: 1},
 	{level: solIPv6, name: syscall.IPV6_MULTICAST_HOPS, on: onTCP | only6, form: optFixed, def: 1},
 	{level: solIPv6, name: syscall.IPV6_MULTICAST_IF, on: onTCP | only6, form: optFixed},
-	{level: solIPv6, name: ip6RecvPathMTU, on: on6},
+	{level: solIPv6, name: ip6RecvPathMTU, on: on6, missing: "IPV6_RECVPATHMTU is accepted but has no effect"},
 	{level: solIPv6, name: ip6AutoFlow, on: on6, def: 1},
 	{level: solIPv6, name: ip6RecvFragSize, on: on6, missing: "IPV6_RECVFRAGSIZE is accepted but has no effect"},
 
-	{level: solTCP, name: tcpThinLinear, on: onTCP, form: optStrict},
-	{level: solTCP, name: tcpFastOpenConnect, on: onTCP, form: optStrict}, // without a cookie it changes nothing …
-	{level: solTCP, name: tcpFastOpenNoCookie, on: onTCP, form: optStrict},
+	{level: solTCP, name: tcpThinLinear, on: onTCP, form: optStrict, missing: "TCP_THIN_LINEAR_TIMEOUTS is accepted but has no effect"},
+	{level: solTCP, name: tcpFastOpenConnect, on: onTCP, form: optStrict},       // without a cookie it changes nothing …
 	{level: solTCP, name: tcpFastOpen, on: onTCP, form: optNumber, max: anyMax}, // … and a server gives none, by default
+	{level: solTCP, name: tcpFastOpenNoCookie, on: onTCP, form: optStrict, missing: "TCP_FASTOPEN_NO_COOKIE is accepted but has no effect"},
 	{level: solTCP, name: tcpTxDelay, on: onTCP, form: optNumber, max: 1<<30 - 1, missing: "TCP_TX_DELAY is accepted but has no effect"},
 
 	{level: solUDP, name: udpNoCheck6Tx, on: onUDP},

@@ -56,7 +56,7 @@ func meminfo() []byte {
 		name string
 		kb   int
 	}{
-		{"MemTotal", totalMemory >> 10}, {"MemFree", freeMemory >> 10}, {"MemAvailable", freeMemory >> 10}, {"Buffers", 0}, {"Cached", 0},
+		{"MemTotal", totalMemory >> 10}, {"MemFree", (freeMemory - resident) >> 10}, {"MemAvailable", freeMemory >> 10}, {"Buffers", 0}, {"Cached", resident >> 10},
 		{"SwapCached", 0}, {"Active", resident >> 10}, {"Inactive", 0}, {"SwapTotal", 0}, {"SwapFree", 0}, {"Dirty", 0}, {"Writeback", 0},
 		{"AnonPages", resident >> 10}, {"Mapped", 0}, {"Shmem", 0}, {"Slab", 0}, {"SReclaimable", 0}, {"SUnreclaim", 0}, {"KernelStack", 0},
 		{"PageTables", 0}, {"CommitLimit", totalMemory >> 11}, {"Committed_AS", resident >> 10},
@@ -144,7 +144,10 @@ func (p *Process) ppid() int {
 	if p.parent != nil {
 		return p.parent.pid
 	}
-	return 1
+	if p.pid == initPID {
+		return 0
+	}
+	return initPID
 }
 
 // state is R while the process runs, T while it is stopped, and Z when it is a

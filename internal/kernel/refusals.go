@@ -177,6 +177,17 @@ func (p *Process) Missing(trap uintptr, detail string, errno syscall.Errno) sysc
 	return p.react(refusalOfCall(trap), gap{trap: trap, value: ^uint64(0)}, detail, errno)
 }
 
+// Ignores reports that a call succeeds although something that it asks for has no effect. That is for
+// requests which ordinary programs make, and whose failure they may not survive.
+func (p *Process) Ignores(trap uintptr, what string) {
+	p.noteGap(trap, what+" is accepted but has no effect")
+}
+
+// noteGap reports something that is not simulated, and never stops a guest's run.
+func (p *Process) noteGap(trap uintptr, detail string) {
+	_ = p.react(&refusal{reaction: note}, gap{trap: trap, selector: detail}, detail, 0) // the caller chooses the errno
+}
+
 // refuse is Missing with the results of a handler.
 func (p *Process) refuse(c *Call, errno syscall.Errno, detail string) (uintptr, syscall.Errno) {
 	return 0, p.Missing(c.Trap, detail, errno)

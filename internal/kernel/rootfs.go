@@ -108,12 +108,9 @@ func (m *Machine) installProc(proc *simfs.Inode) {
 	procNet := proc.PresetDir("net", 0o555)
 	top(procNet, "igmp", (*Process).igmp)
 	top(procNet, "igmp6", (*Process).igmp6)
-	// /proc/self is the process that reads it. The test itself reads it, too,
-	// when it looks at a host's disk: it sees the first process.
-	self := func() *Process { return cmp.Or(m.caller(), m.first) }
-	k.installProcess(proc.PresetDir("self", 0o555), self)
+	k.installProcess(proc.PresetDir("thread-self", 0o555), m.self)
 	proc.PresetSymlink("mounts", func() string { return "self/mounts" })
-	// The folders of processes are found by name, and not listed.
+	// The directories of processes are made when they are looked up: see procNames.
 	proc.PresetFind(func(name string) *simfs.Inode {
 		pid, err := strconv.Atoi(name)
 		if err != nil || m.first == nil || itoa(pid) != name {
@@ -128,6 +125,29 @@ func (m *Machine) installProc(proc *simfs.Inode) {
 		}
 		return nil
 	})
+}
+
+// self returns the process that reads /proc. The test itself reads it, too,
+// when it looks at a host's disk: it sees the first process.
+func (m *Machine) self() *Process { return cmp.Or(m.caller(), m.first) }
+
+// procSelf returns the link /proc/self. Following it leads to the directory that all processes share,
+// so that it takes no inode numbers.
+func (m *Machine) procSelf(proc *simfs.Inode) *simfs.Inode {
+	pid := firstPID
+	if p := m.self(); p != nil {
+		pid = p.pid
+	}
+	return proc.MagicLink("self", itoa(pid), proc.Entry("thread-self"))
+}
+
+// procNames returns the names in /proc that are not among its entries.
+func (m *Machine) procNames() []string {
+	names := []string{"self", itoa(initPID)}
+	for _, p := range m.processes() {
+		names = append(names, itoa(p.pid))
+	}
+	return names
 }
 
 // about makes the content of a file that describes a process, or nothing while

@@ -75,6 +75,7 @@ func (p *Process) spawn(prog *program, argv []string, files []*file) *Process {
 	p.m.use(limit.Processes, 1)
 	c.setCwd(p.cwd)
 	c.umask, c.nofile, c.creds, c.pgid = p.umask, p.nofile, p.creds, p.pgid
+	c.rlimits = p.rlimits
 	c.signals.began = p.signals.inherited()
 	c.signals.ignored = c.signals.began
 	for i, f := range files {

@@ -135,6 +135,10 @@ func (p *Process) sysAccept(c *Call) (uintptr, syscall.Errno) {
 // Long vectors are sent in parts. All but the last are marked as having more to
 // come, as by MSG_MORE, so that the parts make no difference to the segments.
 func (p *Process) sendStream(c *Call, f *file, b []byte, m *syscall.Msghdr, flags int) (uintptr, syscall.Errno) {
+	if flags&syscall.MSG_FASTOPEN != 0 {
+		p.noteGap(c.Trap, "MSG_FASTOPEN")
+		return 0, syscall.EOPNOTSUPP
+	}
 	if f.drainedAt != 0 { // the peer may have waited for this
 		f.burst = 0
 	}

@@ -38,9 +38,27 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 			block, p.block = p.block, nil
 			return 0, 0, 0, block
 		}
+		p.failed(c, errno)
 		return ^uintptr(0), 0, errno, nil
 	}
 	return r1, c.Arg[secondResult], 0, nil
+}
+
+// failed does what follows from an errno, whichever call has returned it.
+func (p *Process) failed(c *Call, errno syscall.Errno) {
+	switch errno {
+	case syscall.ENOENT:
+		p.reportMissingFile(c)
+	case syscall.EFBIG:
+		if p.rlimits[syscall.RLIMIT_FSIZE].cur != unlimited {
+			p.Signal(syscall.SIGXFSZ)
+		}
+	case syscall.EMFILE:
+		atDefault := p.m.first.opts.NoFile == 0 && p.nofile.max == hardFiles
+		if atDefault && !p.canOpen(2) && p.k.OutOfFiles != nil { // a pipe needs two
+			p.k.OutOfFiles(p.m.sm, p.nofile.cur)
+		}
+	}
 }
 
 // Serve is [Process.Syscall], and also reports the call to the kernel's hooks.

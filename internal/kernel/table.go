@@ -160,3 +160,11 @@ func returns(result uintptr, errno syscall.Errno) callHandler {
 func refuses(errno syscall.Errno, detail string) callHandler {
 	return func(p *Process, c *Call) (uintptr, syscall.Errno) { return p.refuse(c, errno, detail) }
 }
+
+// ignores makes a handler that succeeds, and reports that what has no effect.
+func ignores(what string) callHandler {
+	return func(p *Process, c *Call) (uintptr, syscall.Errno) {
+		p.Ignores(c.Trap, what)
+		return 0, 0
+	}
+}

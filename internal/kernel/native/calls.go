@@ -105,7 +105,10 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 		return t.sysCloseRange(a)
 
 	// Every thread has the default policy, and runs on the first core.
-	case syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_SCHED_GETSCHEDULER, syscall.SYS_IOPRIO_GET, syscall.SYS_IOPRIO_SET:
+	case syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_IOPRIO_SET:
+		t.p.k.Ignores(t.call, "the call")
+		return 0, 0
+	case syscall.SYS_SCHED_GETSCHEDULER, syscall.SYS_IOPRIO_GET:
 		return 0, 0
 	case syscall.SYS_SCHED_GETAFFINITY:
 		return t.sysGetaffinity(a)

@@ -40,6 +40,8 @@ func (t *thread) sysPolicy(a args) (uintptr, syscall.Errno) {
 		return 0, syscall.EINVAL
 	case priority > 0:
 		return 0, syscall.EPERM
+	case policy != other:
+		t.p.k.Ignores(t.call, "a scheduling policy")
 	}
 	return 0, 0
 }

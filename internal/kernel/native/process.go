@@ -195,6 +195,10 @@ func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
 		lastCapability, timerSlack                                                 = 40, 50_000
 	)
 	switch a[0] {
+	case syscall.PR_GET_DUMPABLE, syscall.PR_GET_TIMERSLACK, syscall.PR_GET_KEEPCAPS, getNoNewPrivs, getTHPDisabled:
+		t.p.k.Ignores(t.call, "setting an option that the program reads back")
+	}
+	switch a[0] {
 	case syscall.PR_SET_PDEATHSIG:
 		if a[1] > lastSignal {
 			return 0, syscall.EINVAL

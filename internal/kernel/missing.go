@@ -1,0 +1,65 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+)
+
+// A host has few of the files and programs of a real machine. So if Go code looks for one in vain, the
+// likely reason is that it is not simulated. Guests probe for dozens of them as a matter of course.
+
+// reportMissingFile reports the path of a call that has failed with ENOENT, if Linux may have the file.
+func (p *Process) reportMissingFile(c *Call) {
+	i := slices.IndexFunc(calls[c.Trap].args[:], func(k argKind) bool { return k == aPath || k == aName })
+	if i < 0 || p.guest != nil {
+		return
+	}
+	dir := atCWD
+	if i > 0 {
+		dir = c.Arg[i-1]
+	}
+	at, name, errno := p.pathArg(dir, c.Ptr[i])
+	if errno != 0 {
+		return
+	}
+	name, _ = p.fs.Locate(at, name, false)
+	if file := p.systemFile(name); file != "" {
+		p.noteGap(c.Trap, "the file "+file)
+	}
+}
+
+// systemFile returns what a report calls a missing file, or "" if Linux would not have it either.
+func (p *Process) systemFile(name string) string {
+	top, rest, _ := strings.Cut(strings.TrimPrefix(name, "/"), "/")
+	first, below, _ := strings.Cut(rest, "/")
+	switch top {
+	case "sys", "bin": // a search of PATH ends in /bin, unless it has found the program
+		return name
+	case "dev":
+		if first != "shm" && first != "fd" {
+			return name
+		}
+	case "proc":
+		pid, err := strconv.Atoi(first)
+		switch {
+		case strings.HasPrefix(below, "fd/"): // a descriptor that is not open
+		case err != nil:
+			return name
+		case pid > 0 && p.byPID(pid) != nil:
+			return "/proc/PID/" + below // the number differs from seed to seed
+		}
+	}
+	return ""
+}
+
+// reportMissingProgram reports a program that could not be started, if Linux may have it.
+func (p *Process) reportMissingProgram(name string, errno syscall.Errno) {
+	if errno == syscall.ENOENT && slices.Contains([]string{"/bin", "/sbin", "/usr/bin", "/usr/sbin"}, path.Dir(name)) {
+		p.noteGap(syscall.SYS_EXECVE, "the program "+name)
+	}
+}
