@@ -38,8 +38,12 @@ func (p *Process) systemFile(name string) string {
 	top, rest, _ := strings.Cut(strings.TrimPrefix(name, "/"), "/")
 	first, below, _ := strings.Cut(rest, "/")
 	switch top {
-	case "sys", "bin": // a search of PATH ends in /bin, unless it has found the program
+	case "sys":
 		return name
+	case "bin": // a search of PATH tries /usr/bin too, before or after
+		if _, n := p.fs.Locate(p.cwd, "/usr"+name, false); n == nil {
+			return name
+		}
 	case "dev":
 		if first != "shm" && first != "fd" {
 			return name
