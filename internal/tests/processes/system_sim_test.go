@@ -44,7 +44,7 @@ func TestStandardDirectories(t *testing.T) {
 				w.Failf("%v", err)
 			}
 		})
-		h.Restart()
+		h.Boot(nil)
 		h.Do(func() {
 			_, errPID := os.Stat("/run/pid")
 			left, errShm := os.ReadDir("/dev/shm")
