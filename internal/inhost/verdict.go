@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -143,7 +144,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 		s.explain(request.Module)
 		s.blame(o.Failures[0], nil, request.Test)
 	}
-	if s.panic != nil && strings.Contains(s.panic.Detail, "unix.(*FdSet).") { // no system call could report it
+	if s.panic != nil && slices.ContainsFunc(parseStack(s.panic.Detail), indexesDescriptorSet) {
 		o.Gaps = append(o.Gaps, "host "+hostName+": select: descriptor numbers that fit an fd_set")
 	}
 	o.Clock = s.clock.describe()
@@ -186,4 +187,10 @@ func (s *seedState) races(o *trial.Outcome) (list []wire.Case) {
 		list = append(list, c)
 	}
 	return list
+}
+
+// indexesDescriptorSet reports whether a frame is in a method of an fd_set. Simulated descriptors are beyond its
+// end, so it panics before any system call could report that.
+func indexesDescriptorSet(f event.Frame) bool {
+	return strings.HasPrefix(f.Function, "golang.org/x/sys/unix.(*FdSet).")
 }
