@@ -215,6 +215,9 @@ var subjects = map[order.Kind]string{
 
 // trace follows one way in which an order outlives scope, which is a loop or a repeated function.
 func (f *flow) trace(scope node, trace order.Seen) {
+	if f.matchesOne(scope, trace.Match) {
+		return
+	}
 	subject := f.subject // later loops only pass on what the first one has made
 	if subject == "" || subject == subjects[order.Call] {
 		subject = subjects[trace.Kind]
@@ -237,13 +240,9 @@ func (f *flow) traceKind(scope node, trace order.Seen) {
 	case order.Fold:
 		f.fold(n, end)
 	case order.Winner:
-		if !trace.Lookup {
-			f.store(n, taint{aspect: content}, end)
-		}
+		f.store(n, taint{aspect: content}, end)
 	case order.Returned:
-		if !trace.Lookup {
-			f.expression(n, taint{aspect: content})
-		}
+		f.expression(n, taint{aspect: content})
 	case order.Interrupted:
 		// What a function has made for itself is given up when it returns.
 		base, _ := f.base(n, taint{})

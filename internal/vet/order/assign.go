@@ -170,6 +170,9 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 		}
 		if b.dep(ix.Index) {
 			b.partial = append(b.partial, write{l, p.block})
+			if b.tracing() && MapType(info.TypeOf(ix.X)) != nil {
+				b.overwrites(ix, r)
+			}
 			return // a slot of its own, or one that somebody chose to be unique
 		}
 		if obj := effect.Root(info, ix.Index); obj != nil && b.isCounter(obj) {
@@ -201,7 +204,7 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 	if b.guardedByFirst(l, p) || b.exitsIn(p.block) {
 		what = "the first entry that comes decides " + name
 	}
-	b.seen = append(b.seen, Seen{Pos: l.Pos(), What: what, Kind: Winner, Expr: l, Lookup: b.looksUp(p.conds)})
+	b.seen = append(b.seen, Seen{Pos: l.Pos(), What: what, Kind: Winner, Expr: l, Match: b.searchedBy(p.conds)})
 }
 
 // limited reports whether a condition sets a limit to the length of what the loop fills: if len(keys) < n

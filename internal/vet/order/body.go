@@ -428,10 +428,11 @@ func (b *loopBody) ret(s *ast.ReturnStmt, p place) {
 	for _, x := range s.Results {
 		b.expr(x, p)
 	}
+	match := b.searchedBy(p.conds)
 	for _, x := range s.Results {
-		if b.dep(x) {
+		if b.dep(x) && !(b.tracing() && b.followsFrom(x, match)) {
 			what := "it returns " + short(x) + " of the first entry that comes to it"
-			b.seen = append(b.seen, Seen{Pos: s.Pos(), What: what, Kind: Returned, Expr: x, Lookup: b.looksUp(p.conds)})
+			b.seen = append(b.seen, Seen{Pos: s.Pos(), What: what, Kind: Returned, Expr: x, Match: match})
 		}
 	}
 	if b.dep(s) && (!b.tracing() || b.afterFailure(p.conds)) {
@@ -453,9 +454,13 @@ func short(x ast.Expr) string {
 func (b *loopBody) early() {
 	for _, w := range b.partial {
 		for _, e := range b.exits {
-			if w.block != e.block || b.tracing() && !b.looksUp(e.conds) {
-				const what = "it stops early, with the changes of whichever entries came before"
-				b.seen = append(b.seen, Seen{Pos: e.pos, What: what, Kind: e.kind, Expr: w.expr})
+			const what = "it stops early, with the changes of whichever entries came before"
+			seen := Seen{Pos: e.pos, What: what, Kind: e.kind, Expr: w.expr}
+			if w.block == e.block {
+				seen.Match = b.searchedBy(e.conds)
+			}
+			if w.block != e.block || b.tracing() {
+				b.seen = append(b.seen, seen)
 			}
 		}
 	}

@@ -32,10 +32,13 @@ type Seen struct {
 	What  string
 	Chain string // of the function called, if one is to blame
 
-	Kind   Kind
-	Expr   ast.Expr // nil for an Effect
-	Roles  []Role   // of a Call's operands
-	Lookup bool     // a Winner or a Returned entry was searched for by equality
+	Kind  Kind
+	Expr  ast.Expr // nil for an Effect
+	Roles []Role   // of a Call's operands
+
+	// Match holds the parts of an entry by which the loop searches for it or stores it. If there are
+	// any, the order matters only among entries that are equal in all of them.
+	Match []ast.Expr
 }
 
 // A Result is what the passes build upon.

@@ -179,17 +179,17 @@ func (b *loopBody) afterFailure(conds []ast.Expr) bool {
 	return ok && test.Op == token.NEQ && types.Identical(b.info.TypeOf(test.X), types.Universe.Lookup("error").Type())
 }
 
-// looksUp reports whether one of the conditions compares the entry for equality with a variable
-// from outside the loop, as in v.ID == id. Such a loop searches for one particular entry.
-func (b *loopBody) looksUp(conds []ast.Expr) bool {
+// searchedBy returns the parts of the entry that the conditions compare for equality with a variable
+// from outside the loop, such as v.ID in v.ID == id.
+func (b *loopBody) searchedBy(conds []ast.Expr) (parts []ast.Expr) {
 	fromOutside := func(x ast.Expr) bool {
 		value := b.info.Types[x]
 		return !b.dep(x) && value.Value == nil && !value.IsNil()
 	}
 	if b.takesLongestPrefix(conds) {
-		return true
+		return conds
 	}
-	return slices.ContainsFunc(conds, func(cond ast.Expr) bool {
+	for _, cond := range conds {
 		for n := range ast.Preorder(cond) {
 			var x, y ast.Expr
 			switch n := n.(type) {
@@ -202,12 +202,47 @@ func (b *loopBody) looksUp(conds []ast.Expr) bool {
 					x, y = operands[0], operands[1]
 				}
 			}
-			if x != nil && (b.dep(x) && fromOutside(y) || b.dep(y) && fromOutside(x)) {
-				return true
+			switch {
+			case x == nil:
+			case b.dep(x) && fromOutside(y):
+				parts = append(parts, x)
+			case b.dep(y) && fromOutside(x):
+				parts = append(parts, y)
 			}
 		}
-		return false
+	}
+	return parts
+}
+
+// overwrites notes that slot = value keeps the last of the entries that have equal indexes.
+func (b *loopBody) overwrites(slot *ast.IndexExpr, value ast.Expr) {
+	// A loop that also looks into the table merges such entries, or rejects them.
+	for n := range ast.Preorder(b.body) {
+		other, ok := n.(*ast.IndexExpr)
+		if ok && other != slot && types.ExprString(other.X) == types.ExprString(slot.X) {
+			return
+		}
+	}
+	match := []ast.Expr{slot.Index}
+	if !b.perEntry(slot.X) && !b.followsFrom(value, match) {
+		b.seen = append(b.seen, Seen{Pos: slot.Pos(), Kind: Winner, Expr: slot, Match: match})
+	}
+}
+
+// followsFrom reports whether x is the same for all entries that are equal in the parts.
+func (b *loopBody) followsFrom(x ast.Expr, parts []ast.Expr) bool {
+	follows := true
+	ast.Inspect(x, func(n ast.Node) bool {
+		e, ok := n.(ast.Expr)
+		if ok && slices.ContainsFunc(parts, func(part ast.Expr) bool { return types.ExprString(part) == types.ExprString(e) }) {
+			return false
+		}
+		if name, ok := n.(*ast.Ident); ok && b.dep(name) {
+			follows = false
+		}
+		return follows
 	})
+	return follows
 }
 
 // takesLongestPrefix reports whether the conditions ask for a key that is a prefix or a suffix of
