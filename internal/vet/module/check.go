@@ -199,6 +199,9 @@ func (c *checker) checkRoot(n node, f *function) {
 	if _, ok := n.Node().(*ast.SelectStmt); ok {
 		c.reportFlow(c.choice(n), cause{analyzer: deterministic, does: "depends on which case of a select is ready"}, nil)
 	}
+	if c.exempt[c.bySyntax[n]] {
+		c.reportFlow(c.captured(n), cause{analyzer: deterministic, does: "depends on a callback that a replay skips"}, nil)
+	}
 	if s, ok := c.sourceAt(n, c.foreign); ok {
 		c.checkSource(s)
 	}
@@ -209,7 +212,11 @@ func (c *checker) checkSource(s source) {
 		return
 	}
 	c.followed[s.at] = true
-	f := c.follow(s, toDataOrPackage)
+	goal := toDataOrPackage
+	if s.cause == replaying {
+		goal = toCommands
+	}
+	f := c.follow(s, goal)
 	c.reportFlow(f, s.cause, s.chain)
 	for _, exit := range f.exits {
 		wrapper := c.packages[exit.from.syntax.Inspector()].Name + "." + c.name(exit.from.syntax)

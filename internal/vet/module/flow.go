@@ -40,6 +40,7 @@ const (
 	toData          goal = iota
 	toDataOrPackage      // also where the value is returned to another package, noted in exits
 	toRoots              // only where a root returns the value, noted in exits
+	toCommands           // like toData, but a branch counts only if it decides on a workflow's commands
 )
 
 type frame struct {
@@ -126,7 +127,7 @@ func (f *flow) expression(n node, t taint) (sorted bool) {
 	if seen || f.sink != nil {
 		return sorted
 	}
-	if isError(f.typeOf(n)) {
+	if isError(f.typeOf(n)) || slices.ContainsFunc(t.path[:], f.isUnchecked) {
 		f.logged = true // an error's text is read by people, like a log
 		return false
 	}
@@ -251,7 +252,11 @@ func (f *flow) branch(statement node) {
 	for body := range statement.Children() {
 		switch body.ParentEdgeKind() {
 		case edge.IfStmt_Body, edge.IfStmt_Else, edge.ForStmt_Body, edge.SwitchStmt_Body:
-			f.controlled(body, "decides a branch")
+			if f.goal == toCommands {
+				f.guarded(body)
+			} else {
+				f.controlled(body, "decides a branch")
+			}
 		}
 	}
 }

@@ -26,8 +26,11 @@ type framework struct {
 	// ordered lists types whose users must act in the same order everywhere, even if they only read.
 	ordered []string
 
-	// exempt lists functions whose callbacks run once, or outside the deterministic code.
+	// exempt lists functions and fields whose callbacks run once, or outside the deterministic code.
 	exempt []string
+
+	// unchecked lists fields of responses that may differ between nodes.
+	unchecked []string
 
 	// stopped is an error that a root returns when the framework tells it to give up its work.
 	stopped string
@@ -58,8 +61,10 @@ var frameworks = []framework{
 	},
 	{
 		// The ABCI specification, "Determinism". PrepareProposal and ExtendVote are free to differ.
-		path: regexp.MustCompile(`/abci/types$`),
-		free: []string{"RequestPrepareProposal", "PrepareProposalRequest", "RequestExtendVote", "ExtendVoteRequest"},
+		// Since CometBFT 1.0, the requests and responses are aliases for types of a versioned package.
+		path:      regexp.MustCompile(`/abci/(types|v\d\w*)$`),
+		free:      []string{"RequestPrepareProposal", "PrepareProposalRequest", "RequestExtendVote", "ExtendVoteRequest"},
+		unchecked: []string{"Log", "Info", "Events", "RetainHeight", "NextBlockDelay"},
 		methods: map[string][]string{
 			"Application": {
 				"InitChain", "BeginBlock", "DeliverTx", "EndBlock", "Commit",
@@ -69,7 +74,7 @@ var frameworks = []framework{
 	},
 	{
 		// Package baseapp runs these while it executes a block. Every access to a store costs gas.
-		path:    regexp.MustCompile(`(/(cosmos|finschia|lbm)-sdk|^cosmossdk\.io)/(types|core/appmodule|core/store|store(/v2)?/(types|prefix))$`),
+		path:    regexp.MustCompile(`(/(cosmos|finschia|lbm)-sdk|^cosmossdk\.io)/(types(/module)?|core/appmodule(/v2)?|core/store|store(/v2)?/(types|prefix))$`),
 		context: "Context",
 		unwrap:  "UnwrapSDKContext",
 		service: "MsgServer",
@@ -80,6 +85,10 @@ var frameworks = []framework{
 			"HasPreBlocker":    {"PreBlock"},
 			"HasBeginBlocker":  {"BeginBlock"},
 			"HasEndBlocker":    {"EndBlock"},
+			"HasABCIEndBlock":  {"EndBlock"},
+			"HasPrecommit":     {"Precommit"},
+			"HasGenesis":       {"InitGenesis"},
+			"HasABCIGenesis":   {"InitGenesis"},
 		},
 	},
 	{
@@ -90,7 +99,7 @@ var frameworks = []framework{
 		ordered: []string{"Context", "Selector"},
 		exempt: []string{
 			"SideEffect", "SideEffectWithOptions", "MutableSideEffect", "MutableSideEffectWithOptions",
-			"ExecuteActivity", "ExecuteLocalActivity", "SetQueryHandler", "SetQueryHandlerWithOptions",
+			"ExecuteActivity", "ExecuteLocalActivity", "SetQueryHandler", "SetQueryHandlerWithOptions", "Validator",
 		},
 		replays: true,
 	},
@@ -125,6 +134,11 @@ func (p *program) isFree(t types.Type) bool {
 		return false
 	}
 	return name.Pkg().Path() == "testing" || isGenerator(t) || slices.Contains(p.frameworkOf(name.Pkg()).free, name.Name())
+}
+
+// isUnchecked reports whether a framework lets a field differ between nodes. The field may be nil.
+func (p *program) isUnchecked(field *types.Var) bool {
+	return field != nil && slices.Contains(p.frameworkOf(field.Pkg()).unchecked, field.Name())
 }
 
 // isOrdered reports whether a framework records the order in which a value of type t is used.

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 
 	"golang.org/x/tools/go/ast/edge"
@@ -33,9 +34,15 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 			f.expression(n, taint{aspect: sequence})
 		case p.calleeName(n) == "encoding/gob.Encoder.Encode":
 			f, m = p.newFlow(n), p.operands(n)[1]
-			if f.inRoot && holdsMap(p.typeOf(m)) {
+			if f.inRoot && holdsMap(p.typeOf(m), map[types.Type]bool{}) {
 				f.subject = "it"
 				f.arrive(n, "is encoded by package gob, which does not sort keys")
+			}
+		case marshalsProto.MatchString(p.calleeName(n)):
+			f, m = p.newFlow(n), p.operands(n)[len(p.operands(n))-1]
+			if f.inRoot && p.encodesUnsorted(n, m) {
+				f.subject = "the unsorted encoding"
+				f.result(n, 0, taint{aspect: sequence})
 			}
 		case p.calleeName(n) == "sync.Map.Range":
 			f, m = p.newFlow(n), p.operands(n)[0]
@@ -51,14 +58,45 @@ func (p *program) isMapOrder(call node) bool {
 	return order.ListsMap(p.info(call), call.Node().(*ast.CallExpr))
 }
 
-// holdsMap reports whether t is a map, or a struct with one in an exported field.
-func holdsMap(t types.Type) bool {
-	if fields, ok := pointee(t).Underlying().(*types.Struct); ok {
-		return slices.ContainsFunc(slices.Collect(fields.Fields()), func(field *types.Var) bool {
-			return field.Exported() && order.MapType(field.Type()) != nil
-		})
+// marshalsProto matches the functions that by default encode the maps of a message in Go's order.
+var marshalsProto = regexp.MustCompile(`^(google\.golang\.org|github\.com/golang)/protobuf/(proto\.Marshal(Options\.Marshal(Append)?)?|types/known/anypb\.New)$`)
+
+// encodesUnsorted reports whether a message has a map, and the call that encodes it is known to lack
+// the option Deterministic.
+func (p *program) encodesUnsorted(call, message node) bool {
+	if p.hasReceiver(call) {
+		options, isLiteral := p.operands(call)[0].Unparen().Node().(*ast.CompositeLit)
+		if !isLiteral || slices.ContainsFunc(options.Elts, setsDeterministic) {
+			return false
+		}
 	}
-	return order.MapType(pointee(t)) != nil
+	messages := concreteTypes{program: p, seen: map[node]bool{}}
+	messages.expression(message)
+	return slices.ContainsFunc(messages.found, func(t types.Type) bool { return holdsMap(t, map[types.Type]bool{}) })
+}
+
+func setsDeterministic(option ast.Expr) bool {
+	field, ok := option.(*ast.KeyValueExpr)
+	return ok && types.ExprString(field.Key) == "Deterministic"
+}
+
+// holdsMap reports whether t is a map, or has one in its elements or exported fields.
+func holdsMap(t types.Type, seen map[types.Type]bool) bool {
+	if seen[t] {
+		return false
+	}
+	seen[t] = true
+	switch t := t.Underlying().(type) {
+	case *types.Map:
+		return true
+	case *types.Struct:
+		return slices.ContainsFunc(slices.Collect(t.Fields()), func(field *types.Var) bool {
+			return field.Exported() && holdsMap(field.Type(), seen)
+		})
+	case interface{ Elem() types.Type }:
+		return holdsMap(t.Elem(), seen)
+	}
+	return false
 }
 
 // ranged follows a value into a loop that ranges over it.

@@ -171,7 +171,7 @@ func filledOperand(fn *types.Func) (index int, ok bool) {
 	case name == "encoding/hex.Encode", strings.HasPrefix(name, "sync/atomic.") && strings.HasPrefix(fn.Name(), "Store"):
 		return 0, true
 	case name == "io.ReadFull", name == "io.ReadAtLeast", name == "io.Reader.Read", name == "math/rand.Rand.Read",
-		name == "encoding/json.Unmarshal", name == "encoding/base64.Encoding.Encode",
+		name == "encoding/json.Unmarshal", name == "encoding/json.Decoder.Decode", name == "encoding/base64.Encoding.Encode",
 		strings.HasPrefix(name, "encoding/binary.") && strings.HasPrefix(fn.Name(), "PutUint"):
 		return 1, true
 	case name == "encoding/binary.Read":

@@ -104,7 +104,9 @@ func (p *program) index(n node, info *types.Info) {
 	case *ast.FuncLit:
 		p.add(&function{syntax: n, signature: info.TypeOf(syntax).(*types.Signature), body: syntax.Body})
 	case *ast.TypeSpec:
-		p.indexMethods(info.Defs[syntax.Name])
+		if !isMock(p.files[len(p.files)-1].Node().(*ast.File)) {
+			p.indexMethods(info.Defs[syntax.Name])
+		}
 	case *ast.Ident:
 		if v, ok := info.Defs[syntax].(*types.Var); ok {
 			p.declared[v] = n

@@ -145,9 +145,13 @@ func (p *program) exemptCallbacks() map[*function]bool {
 			}
 		}
 	}
-	callbacks := slices.DeleteFunc(operands, func(operand node) bool { return !isFunction(p.typeOf(operand)) })
+	for v, values := range p.values {
+		if slices.Contains(p.frameworkOf(v.Pkg()).exempt, v.Name()) {
+			operands = append(operands, values...)
+		}
+	}
 	exempt := map[*function]bool{}
-	for _, f := range p.functionsIn(callbacks...) {
+	for _, f := range p.functionsIn(operands...) {
 		exempt[f] = true
 	}
 	return exempt

@@ -1,6 +1,7 @@
 package module
 
 import (
+	"go/ast"
 	"go/types"
 	"regexp"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ast/edge"
 
 	"github.com/dstkit/dst/internal/vet/effect"
+	"github.com/dstkit/dst/internal/vet/order"
 )
 
 // A mapKeys describes the keys of a map, which are the one thing known to differ among its entries.
@@ -176,8 +178,16 @@ func (f *flow) holdsKey(field *types.Var) bool {
 	return fromKey || slices.ContainsFunc(f.uses[field], func(use node) bool {
 		entry := use.Parent()
 		isStored := use.ParentEdgeKind() == edge.IndexExpr_Index && entry.ParentEdgeKind() == edge.AssignStmt_Lhs
-		return isStored && types.Identical(f.typeOf(first(entry)).Underlying(), f.keys.of)
+		return isStored && !f.inMapLoop(use) && types.Identical(f.typeOf(first(entry)).Underlying(), f.keys.of)
 	})
+}
+
+// inMapLoop reports whether n is in a loop over a map. A copy that is made there may lose entries.
+func (p *program) inMapLoop(n node) bool {
+	for loop := range n.Enclosing((*ast.RangeStmt)(nil)) {
+		return order.MapType(p.typeOf(loop.ChildAt(edge.RangeStmt_X, -1))) != nil
+	}
+	return false
 }
 
 // mayBe reports whether a value of type t may be the key, or be made from it. A count or a time

@@ -41,6 +41,9 @@ var (
 	address     = cause{analyzer: deterministic, does: "depends on an address in memory"}
 	timeZone    = cause{analyzer: deterministic, does: "depends on the time zone"}
 	timeout     = cause{analyzer: deterministic, does: "depends on a timeout"}
+	localFile   = cause{analyzer: deterministic, does: "depends on a local file"}
+	localNode   = cause{analyzer: deterministic, does: "depends on its node"}
+	replaying   = cause{analyzer: deterministic, does: "depends on whether it is replayed"}
 )
 
 // machine lists the sources that package effect does not know.
@@ -59,10 +62,18 @@ var machine = map[cause][]string{
 	randomness.indirect(): {"uuid.New", "uuid.NewV4", "uuid.NewV7"},
 	process:               {"os.Getpid", "os.Getppid", "runtime.NumGoroutine", "syscall.Getpid"},
 	temporary:             {"io/ioutil.TempDir", "io/ioutil.TempFile", "os.CreateTemp", "os.MkdirTemp"},
+	replaying: {
+		"go.temporal.io/sdk/workflow.IsReplaying", "go.uber.org/cadence/workflow.IsReplaying",
+		"github.com/cschleiden/go-workflows/workflow.Replaying",
+	},
 	network: {
 		"net.Dial", "net.DialTimeout", "net.InterfaceAddrs", "net.Interfaces", "net.Listen", "net.ListenPacket",
 		"net.ListenTCP", "net.ListenUDP", "net.LookupHost", "net.LookupIP", "net/http.Client.Do", "net/http.Client.Get",
-		"net/http.Client.Post", "net/http.Get", "net/http.Post",
+		"net/http.Client.Post", "net/http.Get", "net/http.Post", "net/http.Client.Head", "net/http.Client.PostForm",
+		"net/http.Head", "net/http.PostForm", "net/http.RoundTripper.RoundTrip", "net/http.Transport.RoundTrip",
+		"net.DialTCP", "net.DialUDP", "net.DialUnix", "net.Dialer.Dial", "net.Dialer.DialContext", "crypto/tls.Dial",
+		"net.LookupAddr", "net.LookupCNAME", "net.LookupMX", "net.LookupNS", "net.LookupSRV", "net.LookupTXT",
+		"net.Resolver.LookupHost", "net.Resolver.LookupIP", "net.Resolver.LookupIPAddr", "net/smtp.SendMail",
 	},
 }
 
@@ -104,8 +115,37 @@ func (p *program) primitiveCall(call node, fn *types.Func) (cause, bool) {
 		return address, true
 	case showsZone.MatchString(name) && len(operands) > 0 && p.isLocalTime(operands[0], deepest):
 		return timeZone, true
+	case describesNode.MatchString(name):
+		return localNode, true
+	case readsFile.MatchString(name) && p.readsForeignFile(call):
+		return localFile, true
 	}
 	return primitive(fn)
+}
+
+var (
+	describesNode = regexp.MustCompile(`/(hashicorp/raft\.Raft|dragonboat(/v\d+)?\.NodeHost)\.`)
+	readsFile     = regexp.MustCompile(`^(os|io/ioutil|path/filepath)\.(Glob|Lstat|Open|ReadDir|ReadFile|Readlink|Stat)$`)
+	writesFile    = regexp.MustCompile(`^(os|io/ioutil)\.(Create|Mkdir|MkdirAll|OpenFile|Rename|WriteFile)$`)
+)
+
+// readsForeignFile reports whether a call in a root reads a file that is no part of the root's state.
+// A state machine may keep its state in files, which it writes too, in a directory that it is given.
+func (p *program) readsForeignFile(call node) bool {
+	reader := p.enclosing(call)
+	if reader == nil || reader.root == nil {
+		return false
+	}
+	name := p.info(call).Types[call.Node().(*ast.CallExpr).Args[0]]
+	if name.Value != nil || reader.root.framework.replays {
+		return true
+	}
+	for other := range call.Inspector().Root().Preorder((*ast.CallExpr)(nil)) {
+		if writesFile.MatchString(p.calleeName(other)) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasPointerVerb reports whether n is a constant format with the verb %p.
@@ -181,6 +221,8 @@ func (p *program) follow(s source, goal goal) *flow {
 	switch name := p.calleeName(s.at); {
 	case s.cause == timeout:
 		f.arrive(s.at, "decides when work is given up")
+	case name == "os.Stat", name == "os.Lstat":
+		f.arrive(s.at, "says whether the file exists") // in its error, which is not followed
 	case name == "crypto/rand.Read", name == "math/rand.Read":
 		f.storeThrough(p.operands(s.at)[0], taint{aspect: content}, s.at.Node().End())
 	case name == "math/rand.Shuffle", name == "math/rand/v2.Shuffle":

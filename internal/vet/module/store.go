@@ -34,6 +34,10 @@ func (p *program) isField(n node) bool { return p.holder(n) != nil && p.holder(n
 // storeThrough follows a value that is stored in the memory that target refers to.
 func (f *flow) storeThrough(target node, t taint, after token.Pos) {
 	base, t := f.base(target, t)
+	if slices.ContainsFunc(t.path[:], f.isUnchecked) {
+		f.logged = true
+		return
+	}
 	v := f.variable(base)
 	if v == nil {
 		f.arrive(target, "is stored in "+written(target))

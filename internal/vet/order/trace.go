@@ -189,25 +189,23 @@ func (b *loopBody) searchedBy(conds []ast.Expr) (parts []ast.Expr) {
 	if b.takesLongestPrefix(conds) {
 		return conds
 	}
+	searches := func(x, y ast.Expr) bool { return b.dep(x) && fromOutside(y) }
 	for _, cond := range conds {
 		for n := range ast.Preorder(cond) {
-			var x, y ast.Expr
 			switch n := n.(type) {
 			case *ast.BinaryExpr:
-				if n.Op == token.EQL || n.Op == token.NEQ {
-					x, y = n.X, n.Y
+				switch {
+				case n.Op != token.EQL && n.Op != token.NEQ:
+				case searches(n.X, n.Y):
+					parts = append(parts, n.X)
+				case searches(n.Y, n.X):
+					parts = append(parts, n.Y)
 				}
 			case *ast.CallExpr:
-				if operands := Operands(b.info, n); len(operands) == 2 && testsEquality(b.info, n) {
-					x, y = operands[0], operands[1]
+				x := Operands(b.info, n)
+				if len(x) == 2 && testsEquality(b.info, n) && (searches(x[0], x[1]) || searches(x[1], x[0])) {
+					parts = append(parts, n) // the function decides what is equal
 				}
-			}
-			switch {
-			case x == nil:
-			case b.dep(x) && fromOutside(y):
-				parts = append(parts, x)
-			case b.dep(y) && fromOutside(x):
-				parts = append(parts, y)
 			}
 		}
 	}
