@@ -109,9 +109,7 @@ var (
 // isMock reports whether a file declares mocks, which implement an interface only in tests.
 func isMock(file *ast.File) bool {
 	usesLibrary := func(spec *ast.ImportSpec) bool { return mockLibrary.MatchString(spec.Path.Value) }
-	namesGenerator := func(comment *ast.CommentGroup) bool {
-		return comment.Pos() < file.Package && mockGenerator.MatchString(comment.Text())
-	}
+	namesGenerator := func(comment *ast.CommentGroup) bool { return mockGenerator.MatchString(comment.Text()) }
 	return slices.ContainsFunc(file.Imports, usesLibrary) || slices.ContainsFunc(file.Comments, namesGenerator)
 }
 
@@ -223,8 +221,8 @@ func (o *origins) expression(n node) {
 	}
 }
 
-// holdsFunction reports whether t may be a function or a table of them. A struct is none, since each of
-// its fields is searched as a variable of its own.
+// holdsFunction reports whether t may be a function or a table of them. A struct is none, since each
+// of its fields is searched as a variable of its own.
 func holdsFunction(t types.Type, depth int) bool {
 	const deepest = 4 // tables in tables, which ends a recursive type
 	if _, isParameter := t.(*types.TypeParam); isParameter {

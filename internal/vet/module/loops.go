@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"regexp"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ast/edge"
 
@@ -64,9 +65,9 @@ var marshalsProto = regexp.MustCompile(`^(google\.golang\.org|github\.com/golang
 // encodesUnsorted reports whether a message has a map, and the call that encodes it is known to lack
 // the option Deterministic.
 func (p *program) encodesUnsorted(call, message node) bool {
-	if p.hasReceiver(call) {
-		options, isLiteral := p.operands(call)[0].Unparen().Node().(*ast.CompositeLit)
-		if !isLiteral || slices.ContainsFunc(options.Elts, setsDeterministic) {
+	if options := p.operands(call)[0]; p.hasReceiver(call) {
+		option, _, _ := types.LookupFieldOrMethod(p.typeOf(options), true, nil, "Deterministic")
+		if _, isLiteral := options.Unparen().Node().(*ast.CompositeLit); !isLiteral || p.mentions(options, option.(*types.Var)) {
 			return false
 		}
 	}
@@ -75,12 +76,7 @@ func (p *program) encodesUnsorted(call, message node) bool {
 	return slices.ContainsFunc(messages.found, func(t types.Type) bool { return holdsMap(t, map[types.Type]bool{}) })
 }
 
-func setsDeterministic(option ast.Expr) bool {
-	field, ok := option.(*ast.KeyValueExpr)
-	return ok && types.ExprString(field.Key) == "Deterministic"
-}
-
-// holdsMap reports whether t is a map, or has one in its elements or exported fields.
+// holdsMap reports whether t is a map, or has one in its elements or encoded fields.
 func holdsMap(t types.Type, seen map[types.Type]bool) bool {
 	if seen[t] {
 		return false
@@ -91,7 +87,8 @@ func holdsMap(t types.Type, seen map[types.Type]bool) bool {
 		return true
 	case *types.Struct:
 		return slices.ContainsFunc(slices.Collect(t.Fields()), func(field *types.Var) bool {
-			return field.Exported() && holdsMap(field.Type(), seen)
+			isEncoded := field.Exported() || strings.HasPrefix(field.Name(), "xxx_hidden_") // protobuf's opaque API
+			return isEncoded && holdsMap(field.Type(), seen)
 		})
 	case interface{ Elem() types.Type }:
 		return holdsMap(t.Elem(), seen)

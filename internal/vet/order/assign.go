@@ -171,7 +171,7 @@ func (b *loopBody) assignOne(s *ast.AssignStmt, l, r ast.Expr, p place) {
 		if b.dep(ix.Index) {
 			b.partial = append(b.partial, write{l, p.block})
 			if b.tracing() && MapType(info.TypeOf(ix.X)) != nil {
-				b.overwrites(ix, r)
+				b.overwrites(ix, r, p)
 			}
 			return // a slot of its own, or one that somebody chose to be unique
 		}

@@ -213,7 +213,7 @@ func (b *loopBody) searchedBy(conds []ast.Expr) (parts []ast.Expr) {
 }
 
 // overwrites notes that slot = value keeps the last of the entries that have equal indexes.
-func (b *loopBody) overwrites(slot *ast.IndexExpr, value ast.Expr) {
+func (b *loopBody) overwrites(slot *ast.IndexExpr, value ast.Expr, p place) {
 	// A loop that also looks into the table merges such entries, or rejects them.
 	for n := range ast.Preorder(b.body) {
 		other, ok := n.(*ast.IndexExpr)
@@ -221,7 +221,7 @@ func (b *loopBody) overwrites(slot *ast.IndexExpr, value ast.Expr) {
 			return
 		}
 	}
-	match := []ast.Expr{slot.Index}
+	match := append(b.searchedBy(p.conds), slot.Index)
 	if !b.perEntry(slot.X) && !b.followsFrom(value, match) {
 		b.seen = append(b.seen, Seen{Pos: slot.Pos(), Kind: Winner, Expr: slot, Match: match})
 	}
