@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -35,13 +34,13 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 			f.expression(n, taint{aspect: sequence})
 		case p.calleeName(n) == "encoding/gob.Encoder.Encode":
 			f, m = p.newFlow(n), p.operands(n)[1]
-			if f.inRoot && holdsMap(p.typeOf(m), map[types.Type]bool{}) {
+			if f.inRoot && p.mayHoldMap(m) {
 				f.subject = "it"
 				f.arrive(n, "is encoded by package gob, which does not sort keys")
 			}
-		case marshalsProto.MatchString(p.calleeName(n)):
-			f, m = p.newFlow(n), p.operands(n)[len(p.operands(n))-1]
-			if f.inRoot && p.encodesUnsorted(n, m) {
+		case slices.Contains(marshalsProto, p.calleeName(n)):
+			f, m = p.newFlow(n), p.operands(n)[0]
+			if f.inRoot && p.mayHoldMap(m) {
 				f.subject = "the unsorted encoding"
 				f.result(n, 0, taint{aspect: sequence})
 			}
@@ -59,18 +58,14 @@ func (p *program) isMapOrder(call node) bool {
 	return order.ListsMap(p.info(call), call.Node().(*ast.CallExpr))
 }
 
-// marshalsProto matches the functions that by default encode the maps of a message in Go's order.
-var marshalsProto = regexp.MustCompile(`^(google\.golang\.org|github\.com/golang)/protobuf/(proto\.Marshal(Options\.Marshal(Append)?)?|types/known/anypb\.New)$`)
+// marshalsProto lists the functions that encode the maps of a message in Go's order.
+var marshalsProto = []string{
+	"google.golang.org/protobuf/proto.Marshal", "github.com/golang/protobuf/proto.Marshal",
+	"google.golang.org/protobuf/types/known/anypb.New",
+}
 
-// encodesUnsorted reports whether a message has a map, and the call that encodes it is known to lack
-// the option Deterministic.
-func (p *program) encodesUnsorted(call, message node) bool {
-	if options := p.operands(call)[0]; p.hasReceiver(call) {
-		option, _, _ := types.LookupFieldOrMethod(p.typeOf(options), true, nil, "Deterministic")
-		if _, isLiteral := options.Unparen().Node().(*ast.CompositeLit); !isLiteral || p.mentions(options, option.(*types.Var)) {
-			return false
-		}
-	}
+// mayHoldMap reports whether a message, which may be behind an interface, has a map.
+func (p *program) mayHoldMap(message node) bool {
 	messages := concreteTypes{program: p, seen: map[node]bool{}}
 	messages.expression(message)
 	return slices.ContainsFunc(messages.found, func(t types.Type) bool { return holdsMap(t, map[types.Type]bool{}) })

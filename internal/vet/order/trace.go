@@ -194,11 +194,10 @@ func (b *loopBody) searchedBy(conds []ast.Expr) (parts []ast.Expr) {
 		for n := range ast.Preorder(cond) {
 			switch n := n.(type) {
 			case *ast.BinaryExpr:
-				switch {
-				case n.Op != token.EQL && n.Op != token.NEQ:
-				case searches(n.X, n.Y):
+				isEquality := n.Op == token.EQL || n.Op == token.NEQ
+				if isEquality && searches(n.X, n.Y) {
 					parts = append(parts, n.X)
-				case searches(n.Y, n.X):
+				} else if isEquality && searches(n.Y, n.X) {
 					parts = append(parts, n.Y)
 				}
 			case *ast.CallExpr:
