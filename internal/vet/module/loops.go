@@ -38,7 +38,7 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 				f.subject = "it"
 				f.arrive(n, "is encoded by package gob, which does not sort keys")
 			}
-		case slices.Contains(marshalsProto, p.calleeName(n)):
+		case order.MarshalsProto(p.info(n), x):
 			f, m = p.newFlow(n), p.operands(n)[0]
 			if f.inRoot && p.mayHoldMap(m) {
 				f.subject = "the unsorted encoding"
@@ -56,12 +56,6 @@ func (p *program) mapOrder(n node) (f *flow, m node) {
 
 func (p *program) isMapOrder(call node) bool {
 	return order.ListsMap(p.info(call), call.Node().(*ast.CallExpr))
-}
-
-// marshalsProto lists the functions that encode the maps of a message in Go's order.
-var marshalsProto = []string{
-	"google.golang.org/protobuf/proto.Marshal", "github.com/golang/protobuf/proto.Marshal",
-	"google.golang.org/protobuf/types/known/anypb.New",
 }
 
 // mayHoldMap reports whether a message, which may be behind an interface, has a map.

@@ -3,6 +3,7 @@ package order
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -13,7 +14,7 @@ import (
 func isUnsure(info *types.Info, n ast.Node, stack []ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.CallExpr:
-		encodes := isMethod(info, n, "encoding/gob", "Encoder", "Encode")
+		encodes := isMethod(info, n, "encoding/gob", "Encoder", "Encode") || MarshalsProto(info, n)
 		return ListsMap(info, n) || encodes || isMethod(info, n, "sync", "Map", "Range")
 	case *ast.RangeStmt:
 		if n.Key == nil || MapType(info.TypeOf(n.X)) == nil {
@@ -38,6 +39,15 @@ func ListsMap(info *types.Info, call *ast.CallExpr) bool {
 		return len(Operands(info, call)) > 0
 	}
 	return false
+}
+
+// MarshalsProto reports whether a call encodes a protobuf message, and its maps in their own order.
+func MarshalsProto(info *types.Info, call *ast.CallExpr) bool {
+	fn := typeutil.StaticCallee(info, call)
+	return fn != nil && slices.Contains([]string{
+		"google.golang.org/protobuf/proto.Marshal", "github.com/golang/protobuf/proto.Marshal",
+		"google.golang.org/protobuf/types/known/anypb.New",
+	}, fn.FullName())
 }
 
 // MapType returns the map type of t, which may be a type parameter, or nil.

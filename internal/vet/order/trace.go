@@ -221,7 +221,8 @@ func (b *loopBody) overwrites(slot *ast.IndexExpr, value ast.Expr, p place) {
 		}
 	}
 	match := append(b.searchedBy(p.conds), slot.Index)
-	if !b.perEntry(slot.X) && !b.followsFrom(value, match) {
+	ownSlot := b.perEntry(slot.X) || b.isKeyIdent(slot.Index)
+	if !ownSlot && !b.followsFrom(value, match) {
 		b.seen = append(b.seen, Seen{Pos: slot.Pos(), Kind: Winner, Expr: slot, Match: match})
 	}
 }
