@@ -145,7 +145,7 @@ func (p *program) exemptCallbacks() map[*function]bool {
 			}
 		}
 	}
-	for v, values := range p.values {
+	for v, values := range p.values { //dst:ignore escape the operands only fill a set
 		if slices.Contains(p.frameworkOf(v.Pkg()).exempt, v.Name()) {
 			operands = append(operands, values...)
 		}

@@ -430,7 +430,8 @@ func (b *loopBody) ret(s *ast.ReturnStmt, p place) {
 	}
 	match := b.searchedBy(p.conds)
 	for _, x := range s.Results {
-		if b.dep(x) && !(b.tracing() && b.followsFrom(x, match)) {
+		isSearchedFor := b.tracing() && b.followsFrom(x, match)
+		if b.dep(x) && !isSearchedFor {
 			what := "it returns " + short(x) + " of the first entry that comes to it"
 			b.seen = append(b.seen, Seen{Pos: s.Pos(), What: what, Kind: Returned, Expr: x, Match: match})
 		}
