@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/cookiejar"
@@ -73,8 +74,8 @@ func (r *rig) send(req wire.Request, cookies *jar) (resp wire.Response) {
 		if out, err = http.NewRequest(req.Method, req.URL, bytes.NewReader(req.Body)); err != nil {
 			return
 		}
-		for name, values := range req.Header {
-			out.Header[http.CanonicalHeaderKey(name)] = values
+		for _, name := range slices.Sorted(maps.Keys(req.Header)) {
+			out.Header[http.CanonicalHeaderKey(name)] = req.Header[name]
 		}
 		out.Header.Del("Accept-Encoding")
 		out.Host, out.Close = cmp.Or(out.Header.Get("Host"), out.Host), true

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/xml"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -91,9 +92,9 @@ type request struct {
 // ownRequest copies r. A presigned URL has headers in its query, which are moved to the header.
 func ownRequest(parsed s3op.Request, r *http.Request, body []byte) request {
 	own := request{Request: parsed, raw: r.Clone(r.Context()), query: r.URL.Query(), body: body}
-	for name, values := range own.query {
+	for _, name := range slices.Sorted(maps.Keys(own.query)) {
 		if header := http.CanonicalHeaderKey(name); strings.HasPrefix(header, "X-Amz-") {
-			own.raw.Header[header] = values
+			own.raw.Header[header] = own.query[name]
 			delete(own.query, name)
 		}
 	}
