@@ -8,6 +8,18 @@ type deletedFiles struct {
 	files   []*Inode
 	weight  int  // the sum of their weights
 	watched bool // sweepBeforeJump is registered with the world
+
+	last     *sweep // nil if another sweep could release or reweigh a file
+	released int    // files that may still have an entry in Disk.dirty
+}
+
+// A sweep is the state of a disk after sweepDeleted. While that state lasts, a power loss can bring
+// back each file that the sweep has kept.
+type sweep struct {
+	model     Model
+	committed uint64
+	walk      uint64 // which has marked the restorable inodes
+	records   int    // of the journal, which that walk has seen
 }
 
 // sweepWeight is the least weight that is worth a sweep.
@@ -22,11 +34,26 @@ func (list *deletedFiles) add(n *Inode) {
 // noteDeleted is called when a regular file has lost its last name and descriptor.
 func (d *Disk) noteDeleted(n *Inode) {
 	d.deleted.add(n)
-	d.sweepDeleted()
+	if !d.extendSweep() || n.mark != d.walks {
+		d.deleted.last = nil
+		d.sweepDeleted()
+	}
 	if d.deleted.weight >= sweepWeight && !d.deleted.watched {
 		d.deleted.watched = true
 		d.world.BeforeJump(d.sweepBeforeJump)
 	}
+}
+
+// extendSweep continues the last sweep's walk over the journal's new records, and reports whether
+// that was possible. It spares a series of deletions one walk of the whole journal for each file.
+func (d *Disk) extendSweep() bool {
+	last := d.deleted.last
+	if last == nil || *last != (sweep{d.model, d.committed, d.walks, last.records}) {
+		return false
+	}
+	d.markRestorable(last.records)
+	last.records = len(d.journal)
+	return true
 }
 
 // sweepBeforeJump releases the files whose deletion becomes durable while the clock advances.
@@ -46,30 +73,40 @@ func (d *Disk) sweepDeleted() {
 	if d.deleted.weight < sweepWeight {
 		return
 	}
-	d.markRestorable()
+	d.walks++
+	d.markRestorable(0)
 	files := d.deleted.files
-	d.deleted.files, d.deleted.weight = nil, 0
+	d.deleted.files, d.deleted.weight = files[:0], 0
+	d.deleted.last = &sweep{d.model, d.committed, d.walks, len(d.journal)}
 	for _, n := range files {
 		switch {
 		case n.Linked(): // a power loss has brought it back
-		case n.inUse(), n.mark == d.walks:
+		case n.inUse():
+			d.deleted.add(n)
+			d.deleted.last = nil
+		case n.mark == d.walks:
 			d.deleted.add(n)
 		default:
 			n.forget()
 			n.data, n.synced = content{}, content{}
+			d.deleted.released++
 		}
 	}
-	if len(d.deleted.files) < len(files) {
+	clear(files[len(d.deleted.files):])
+
+	// Other files may far outnumber the released ones, so not every sweep is worth a pass over them.
+	if d.deleted.released > len(d.dirty)/2 {
 		d.dirty = slices.DeleteFunc(d.dirty, func(n *Inode) bool { return !n.dirty })
+		d.deleted.released = 0
 	}
 }
 
-// markRestorable begins a walk, and marks the inodes that a power loss could give a name.
-func (d *Disk) markRestorable() {
-	d.walks++
+// markRestorable marks the inodes that a power loss could give a name, by undoing records from the
+// given index on.
+func (d *Disk) markRestorable(from int) {
 	for again := true; again; {
 		again = false
-		for i := range d.journal {
+		for i := from; i < len(d.journal); i++ {
 			r := &d.journal[i]
 			seq := d.committed + uint64(i)
 			if !d.mayLose(seq, r.dir) && !d.mayLose(seq, r.dir2) {

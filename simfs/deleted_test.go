@@ -1,12 +1,15 @@
 package simfs
 
 import (
+	"fmt"
 	"path"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 	"weak"
+
+	"github.com/dstkit/dst/sched"
 )
 
 // removeLargeFile writes and removes a file of 1 MiB, and returns the memory of its first page.
@@ -124,4 +127,76 @@ func TestFileOfRemovedDirectoryUnderAny(t *testing.T) {
 		}
 		runtime.KeepAlive(d)
 	}
+}
+
+func TestSeriesOfDeletionsSharesWalks(t *testing.T) {
+	const files = 3 * maxJournal
+	d := agedDisk(t)
+	for i := range files {
+		writeText(t, d, fmt.Sprint("/var/lib/", i), "content", 0)
+	}
+	before := d.walks
+	for i := range files {
+		ok(t, d.Unlink(d.root, fmt.Sprint("/var/lib/", i)))
+	}
+	if walks := d.walks - before; walks > 10 {
+		t.Errorf("%d deletions took %d walks of the journal, want about one for each of its commits", files, walks)
+	}
+	if kept := len(d.deleted.files); kept > maxJournal {
+		t.Errorf("%d deleted files are in memory, want at most the %d that the journal can restore", kept, maxJournal)
+	}
+}
+
+// The weight of the deleted files decides when the journal commits, so it is part of a run.
+func TestExtendedSweepKeepsWhatFullSweepKeeps(t *testing.T) {
+	for seed := range uint64(20) {
+		extended, full := agedDisk(t), agedDisk(t)
+		extendedDraws, fullDraws := sched.NewStream(seed, "steps"), sched.NewStream(seed, "steps")
+		for step := range 500 {
+			changeAtRandom(t, extended, extendedDraws)
+			full.deleted.last = nil
+			changeAtRandom(t, full, fullDraws)
+			if extended.deleted.weight != full.deleted.weight || extended.committed != full.committed {
+				t.Fatalf("seed %d, step %d: the weight is %d with %d records committed, want %d with %d",
+					seed, step, extended.deleted.weight, extended.committed, full.deleted.weight, full.committed)
+			}
+		}
+	}
+}
+
+// changeAtRandom makes one change in a few directories, which may fail.
+func changeAtRandom(t *testing.T, d *Disk, s *sched.Stream) {
+	dir := fmt.Sprint("/var/lib/dir", s.N(3))
+	file := fmt.Sprint(dir, "/", s.N(2))
+	_ = d.Mkdir(d.root, dir, 0o755)
+	switch s.N(24) {
+	case 0:
+		d.SetModel(Model(s.N(2)))
+	case 1:
+		wait(d, 2*time.Second)
+	case 2:
+		syncDirectory(t, d, dir)
+	case 3:
+		syncDirectory(t, d, "/var/lib")
+	case 4, 5, 6:
+		_ = d.Rmdir(d.root, dir)
+	case 7, 8:
+		_ = d.Rename(d.root, file, d.root, dir+"/0", RenameFlags{})
+	case 9: // a deleted file that never had a name
+		n, errno := d.Tmpfile(d.root, dir, 0o600, true, false)
+		ok(t, errno)
+		n.Hold()
+		n.Drop(false)
+	case 10, 11, 12, 13, 14:
+		writeText(t, d, file, strings.Repeat("x", 100<<10), 0)
+	default:
+		_ = d.Unlink(d.root, file)
+	}
+}
+
+func syncDirectory(t *testing.T, d *Disk, path string) {
+	t.Helper()
+	dir, errno := d.Lookup(d.root, path, true)
+	ok(t, errno)
+	ok(t, dir.Sync(false))
 }

@@ -69,6 +69,10 @@ func (n *Inode) set(name string, child *Inode) {
 // unset takes a name away.
 func (n *Inode) unset(name string) {
 	delete(n.entries, name)
+	if len(n.names) > 0 && n.names[0] == name {
+		n.names = n.names[1:] // os.RemoveAll lists the directory again after each batch
+		return
+	}
 	n.names = nil
 }
 

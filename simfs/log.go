@@ -93,6 +93,7 @@ func (n *Inode) allocate() {
 // writeBack makes the first count operations of the log durable, as a flusher
 // does, in order.
 func (n *Inode) writeBack(count int) {
+	n.disk.deleted.last = nil
 	n.disk.commit(n.log[count-1].at)
 	for i := range n.log[:count] {
 		n.log[i].apply(&n.synced)
@@ -159,6 +160,7 @@ func (n *Inode) sync(dataOnly bool) {
 	}
 	n.expire()
 	d := n.disk
+	d.deleted.last = nil
 	if d.model == Any {
 		n.synSeq = d.seq()
 	} else {
