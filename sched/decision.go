@@ -174,6 +174,7 @@ type decisions struct {
 	again hashtable.Table[uint64] // how many decisions had a mark, by a hash of their identity
 	bytes []byte                  // change the draws of some: see Change
 
+	listed uint32     // a bit for each kind in plan.Keep
 	quirks []Decision // kept apart from made: see drawQuirk
 }
 
@@ -181,6 +182,10 @@ type decisions struct {
 // are zero. The number is the one in the plan: the packet may have another one in this run, but is
 // to meet the same fate.
 func (ds *decisions) begin(w *World, c Choice, about Subject, d Decision) (as uint64, calm bool) {
+	// Each packet has several decisions, and a rerun's plan omits most of their kinds altogether.
+	if ds.plan != nil && !ds.plan.KeepsAll(c) && ds.listed&(1<<c) == 0 {
+		return 0, true
+	}
 	if d.Mark != 0 {
 		again := ds.again.At(mix(mix(d.Key^uint64(c)) ^ d.Mark))
 		d.Again = *again
@@ -306,11 +311,12 @@ func (p *Plan) keeps(d Decision) (nth uint64, ok bool) {
 
 // Follow makes the world follow a plan. It is called before Run.
 func (w *World) Follow(p *Plan) {
+	w.RecordDecisions()
 	p.kept = map[Decision]Decision{}
 	for _, d := range p.Keep {
 		p.kept[d.identity(p.ByMark)] = d
+		w.decisions.listed |= 1 << d.Choice
 	}
-	w.RecordDecisions()
 	w.decisions.plan = p
 	w.script = p.script()
 	for _, c := range p.Calm {

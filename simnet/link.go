@@ -2,7 +2,6 @@ package simnet
 
 import (
 	"fmt"
-	"hash/fnv"
 	"math"
 	"strings"
 	"time"
@@ -194,9 +193,7 @@ func (p *path) on(c sched.Choice, d *Datagram) *sched.Stream { return p.onCopy(c
 // onCopy is on for a packet, 0, and its duplicate, 1.
 func (p *path) onCopy(c sched.Choice, d *Datagram, copy uint64) *sched.Stream {
 	if p.n.net.Marks() {
-		h := fnv.New64a()
-		h.Write(d.Payload)
-		p.n.net.Mark(h.Sum64() + copy)
+		p.n.net.Mark(d.payloadHash() + copy)
 	}
 	return p.n.net.On(c, p, d.order<<1|copy)
 }
@@ -217,7 +214,7 @@ func (p *path) transmit(d *Datagram) {
 	p.c.Bytes += uint64(len(d.Payload))
 	d.path = p
 	p.order++
-	d.order = p.order
+	d.order, d.hash = p.order, 0
 	n := p.n
 	n.note(Sent, p.from, p.to, d)
 	n.ruling = "" // set for the RST of Connection.Reset
@@ -273,6 +270,7 @@ func (p *path) transmit(d *Datagram) {
 		}
 		bit := n.net.N(len(d.Payload) * 8)
 		d.Payload[bit/8] ^= 1 << (bit % 8)
+		d.hash = 0
 		p.c.Mangled++
 		n.note(Mangled, p.from, p.to, d)
 	}
@@ -281,7 +279,7 @@ func (p *path) transmit(d *Datagram) {
 	if aimed || v.duplicate || d.proto == protoUDP && n.twice() || p.on(sched.ChooseDuplicate, d).Chance(l.Duplicate) {
 		second = n.clone(d)
 		second.path = p
-		second.order = d.order
+		second.order, second.hash = d.order, d.hash
 		p.c.Duplicated++
 		n.note(Duplicated, p.from, p.to, d)
 		if aimed {

@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"hash/fnv"
 	"net/netip"
 	"slices"
 	"strings"
@@ -214,5 +215,29 @@ func TestDists(t *testing.T) {
 		if mean := sum / count; mean < c.mean*95/100 || mean > c.mean*105/100 {
 			t.Errorf("%v: mean %v, want %v", c.d, mean, c.mean)
 		}
+	}
+}
+
+// Saved failures find their packets by these marks.
+func TestMarksAreHashesOfPayloads(t *testing.T) {
+	l := newLAN(t, 1, "a", "b")
+	l.w.RecordDecisions()
+	l.SetDefault(Link{Latency: Uniform(time.Millisecond, time.Second), Duplicate: 1, Corrupt: 1, DeliverCorrupt: true})
+	var want []uint64
+	for _, payload := range []string{"first", "second"} { // the second reuses the memory of the first
+		l.send("a", "b", payload)
+		l.run()
+		h := fnv.New64a()
+		h.Write([]byte(got(l.socks["b"])[0])) // as it was damaged
+		want = append(want, h.Sum64(), h.Sum64()+1)
+	}
+	var marks []uint64
+	for _, d := range l.w.Decisions() {
+		if d.Choice == sched.ChooseLatency {
+			marks = append(marks, d.Mark)
+		}
+	}
+	if !slices.Equal(marks, want) {
+		t.Errorf("the latencies have the marks %x, want %x", marks, want)
 	}
 }

@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"hash/fnv"
 	"net/netip"
 	"unsafe"
 
@@ -34,6 +35,7 @@ type Datagram struct {
 	at       *Stack    // the host that a segment arrived at
 	packetFlags
 	order    uint64      // its number among those sent on the path
+	hash     uint64      // of the payload as it is sent on the path; 0 until a decision needs it
 	number   uint64      // for Network.Observe; a copy has the same
 	burst    uint64      // the UDP_SEGMENT send that it is part of; 0: none
 	truesize int         // what it counts for in the receive buffer
@@ -152,6 +154,17 @@ func (n *Network) clone(p *Datagram) *Datagram {
 	q.seg, q.quote, q.answer, q.burst, q.number = p.seg, p.quote, p.answer, p.burst, p.number
 	q.Interface, q.TTL, q.TOS = p.Interface, p.TTL, p.TOS
 	return q
+}
+
+// payloadHash returns the hash that marks the decisions about the packet. Saved failures hold its
+// values, so it has to stay FNV, which is too slow to compute for each decision.
+func (p *Datagram) payloadHash() uint64 {
+	if p.hash == 0 {
+		h := fnv.New64a()
+		h.Write(p.Payload)
+		p.hash = h.Sum64()
+	}
+	return p.hash
 }
 
 // fill copies memory of the program into the packet.

@@ -74,6 +74,9 @@ func embeddedStrings(b []byte) []string {
 		for end = start; end < len(b) && ' ' <= b[end] && b[end] <= '~'; {
 			end++
 		}
+		if end == start {
+			continue
+		}
 		run, least := b[start:end], 6
 		n, counted := lengthBefore(b, start, len(run))
 		switch {
