@@ -29,10 +29,13 @@ func (s *Stack) contact(peer *Stack) *contact {
 
 func (s *Stack) contactAt(slot int, host string) *contact {
 	for len(s.contacts) <= slot {
-		s.contacts = append(s.contacts, contact{Dependency: Dependency{Hindered: -1, Refused: -1}})
+		s.contacts = append(s.contacts, nil)
 	}
-	c := &s.contacts[slot]
-	c.Host = host
+	c := s.contacts[slot]
+	if c == nil {
+		c = &contact{Dependency: Dependency{Host: host, Hindered: -1, Refused: -1}}
+		s.contacts[slot] = c
+	}
 	return c
 }
 
@@ -40,14 +43,16 @@ func (s *Stack) contactAt(slot int, host string) *contact {
 // simulator's own, and is called in kernel context.
 func (s *Stack) Dependencies() (list []Dependency) {
 	for slot, c := range s.contacts {
-		if !c.needed {
+		if c == nil || !c.needed {
 			continue
 		}
-		if s.behind != nil && slot < len(s.behind.contacts) { // beyond a NAT, the packets have its address
-			c.Hindered = max(c.Hindered, s.behind.contacts[slot].Hindered)
-			c.Refused = max(c.Refused, s.behind.contacts[slot].Refused)
+		d := c.Dependency
+		if s.behind != nil { // beyond a NAT, the packets have its address
+			outside := s.behind.contactAt(slot, d.Host)
+			d.Hindered = max(d.Hindered, outside.Hindered)
+			d.Refused = max(d.Refused, outside.Refused)
 		}
-		list = append(list, c.Dependency)
+		list = append(list, d)
 	}
 	return list
 }

@@ -36,7 +36,7 @@ type Stack struct {
 	waiting     *TCP        // connections in TIME_WAIT, oldest first, joined by wnext
 	waitingLast *TCP
 	c           HostCounters
-	contacts    []contact // of the current process; see contact
+	contacts    []*contact // of the current process, or nil; see contact
 }
 
 // An Iface is one network interface of a host.

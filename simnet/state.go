@@ -12,10 +12,15 @@ func (n *Network) Reaches(from, to string) bool {
 	sched.Enter()
 	defer sched.Leave()
 	f, t := n.pair("Reaches", from, to)
-	if f.down || f.flap || t.down || t.flap {
+	return f.Reaches(t)
+}
+
+// Reaches is like [Network.Reaches], for the simulator's own use in kernel context.
+func (s *Stack) Reaches(to *Stack) bool {
+	if s.down || s.flap || to.down || to.flap {
 		return false
 	}
-	p := f.pathTo(t)
+	p := s.pathTo(to)
 	return p == nil || !p.severed()
 }
 

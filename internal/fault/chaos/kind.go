@@ -129,7 +129,7 @@ func hasNAT(e *Engine) bool         { return len(e.net.Gateways()) > 0 }
 func oneMayFail(e *Engine) bool     { return e.config.Down >= 0 }
 func mayLosePower(e *Engine) bool   { return oneMayFail(e) && !e.profile.sparesPower }
 func allMayFail(e *Engine) bool {
-	return severalTargets(e) && e.config.Down == len(e.units(e.targets()))
+	return e.config.Down > 0 && severalTargets(e) && e.config.Down == len(e.units(e.targets()))
 }
 
 // Kinds is a set of fault kinds. Its low 32 bits are those of dst.Kinds.

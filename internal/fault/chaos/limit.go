@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/simnet"
 )
 
 // A resource is a part of a host that only one fault at a time may affect.
@@ -81,23 +82,8 @@ func (e *Engine) downWith(f *fault, ending []*fault) (down, n int) {
 // isolated counts the units in up that, with f, could not exchange packets with a majority of all
 // n units, themselves included. Of two equal halves, one counts.
 func (e *Engine) isolated(f *fault, ending []*fault, up []unit, n int) int {
-	cut, healed := map[link]bool{}, map[link]bool{}
-	for _, other := range append(slices.Clip(e.active), f) {
-		for _, l := range other.links {
-			pick(slices.Contains(ending, other), healed, cut)[l] = true
-		}
-	}
-	isCut := func(l link) bool {
-		return l[0] != l[1] && (cut[l] || !healed[l] && !e.net.Reaches(l[0], l[1]))
-	}
 	inMinority, inHalf := 0, 0
-	for _, a := range up {
-		reached := 0
-		for _, b := range up {
-			if !slices.ContainsFunc(twoWay(a, b), isCut) {
-				reached++
-			}
-		}
+	for _, reached := range e.reachedUnits(up, append(slices.Clip(e.active), f), ending) {
 		if 2*reached < n {
 			inMinority++
 		} else if 2*reached == n {
@@ -105,6 +91,62 @@ func (e *Engine) isolated(f *fault, ending []*fault, up []unit, n int) int {
 		}
 	}
 	return inMinority + inHalf/2
+}
+
+// reachedUnits counts, for each unit, the units with which it could exchange packets, itself included.
+// The links of the faults count as cut, and those of the ending ones as healed. It uses indexes, since
+// looking up each pair of hosts by name would take most of the time of a large cluster's run.
+func (e *Engine) reachedUnits(units []unit, faults, ending []*fault) []int {
+	var (
+		stacks []*simnet.Stack
+		unitOf []int
+	)
+	index := map[string]int{}
+	for i, u := range units {
+		for _, h := range u {
+			index[h.String()] = len(stacks)
+			stacks, unitOf = append(stacks, e.net.Lookup(h.String())), append(unitOf, i)
+		}
+	}
+	healed, apart := square(len(stacks)), square(len(units))
+	separate := func(from, to int) {
+		a, b := unitOf[from], unitOf[to]
+		apart[a][b], apart[b][a] = true, true
+	}
+	for _, f := range faults {
+		ends := slices.Contains(ending, f)
+		for _, l := range f.links {
+			from, hasFrom := index[l[0]]
+			to, hasTo := index[l[1]]
+			switch {
+			case !hasFrom || !hasTo || from == to:
+			case ends:
+				healed[from][to] = true
+			default:
+				separate(from, to)
+			}
+		}
+	}
+	for from, sender := range stacks {
+		for to, receiver := range stacks {
+			known := from == to || healed[from][to] || apart[unitOf[from]][unitOf[to]]
+			if !known && !sender.Reaches(receiver) {
+				separate(from, to)
+			}
+		}
+	}
+	reached := make([]int, len(units))
+	for i, row := range apart {
+		for _, isApart := range row {
+			reached[i] += pick(isApart, 0, 1)
+		}
+	}
+	return reached
+}
+
+// square returns a matrix with n rows and n columns.
+func square(n int) [][]bool {
+	return slices.Collect(slices.Chunk(make([]bool, n*n), max(n, 1)))
 }
 
 // inTheWay returns the active faults that end early to make room for f. See [fault.admitPause].
