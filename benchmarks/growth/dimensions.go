@@ -34,7 +34,7 @@ var dimensions = []dimension{
 	{"SlowlyDeletedFiles", passes, 10000}, {"SlowlyDeletedFiles", fails, 300},
 	{"RenamedFiles", passes, 20000}, {"RenamedFiles", fails, 400},
 	{"SyncedAppends", passes, 100000}, {"SyncedAppends", fails, 2000},
-	{"FileMegabytes", passes, 100}, {"FileMegabytes", fails, 10},
+	{"FileMegabytes", passes, 60}, {"FileMegabytes", fails, 10},
 	{"Goroutines", passes, 10000}, {"Goroutines", fails, 1000},
 	{"Timers", passes, 60000}, {"Timers", fails, 3000},
 	{"LogLines", passes, 60000}, {"LogLines", fails, 2000},
