@@ -114,7 +114,7 @@ func (b builder) reference(t reflect.Type, v calls.Value) (reflect.Value, error)
 // checkOrigin returns an error unless a reference of the calibration file starts with a method or an example.
 func (b builder) checkOrigin(v calls.Value) error {
 	isOrigin := func(m *method) bool { return m.goName == v.Text || strings.HasPrefix(m.goName, v.Text+".") }
-	if v.Text == calls.Examples || slices.ContainsFunc(b.all, isOrigin) {
+	if v.Text == calls.Examples || slices.ContainsFunc(b.all, isOrigin) || slices.ContainsFunc(b.plumbing, isOrigin) {
 		return nil
 	}
 	return fmt.Errorf("expected the name of a method whose result is used, found %s", v.Text)
@@ -236,11 +236,15 @@ func (b builder) setElement(composite reflect.Value, i int, e calls.Value) error
 	case t.Kind() == reflect.Map:
 		target = reflect.New(t.Elem()).Elem()
 	case t.Kind() == reflect.Struct:
-		f, ok := t.FieldByName(e.Key)
-		if !ok || !f.IsExported() || len(f.Index) > 1 {
+		f, ok := fieldOf(t, e.Key)
+		if !ok {
 			return fmt.Errorf("expected a field of %s, found %q", typeName(t), e.Key)
 		}
-		target = composite.Field(f.Index[0])
+		value, err := b.build(f.Type, e)
+		if err == nil {
+			setField(composite, f, value)
+		}
+		return err
 	case i < composite.Len():
 		target = composite.Index(i)
 	default:

@@ -33,6 +33,8 @@ type call struct {
 	isEternal bool   // its context is not canceled when it returns
 	isHurried bool   // its context is canceled early
 	hasObject bool   // its context belongs to an object that it has returned
+
+	opened *stream // that it has returned, or nil
 }
 
 // variable returns the name that a variable of the statement has in the run. Each operation that repeats
@@ -102,13 +104,30 @@ func (c *call) make() bool {
 	}
 	atomically(func() {
 		delete(c.InContext, c.id)
-		c.Tally(c.method.Name, result == calls.Succeeded || err == nil)
+		c.tally(index, result, err)
 		c.Log.Made[index].Result = result
 		c.Log.Made[index].Error = message
 	})
 	c.noteSymptom(result, err)
 	c.finish()
 	return !c.method.Stops
+}
+
+// tally counts a call for the sweep, unless it has to wait for the status of a stream. It is called in kernel context.
+func (c *call) tally(index int, result calls.Result, err error) {
+	if c.receives() {
+		c.follow(c.receiver.stream, result, err)
+	}
+	s := c.opened
+	if c.method.goName == "Send" {
+		s = c.receiver.stream
+	}
+	if s == nil {
+		c.Tally(c.method.Name, result == calls.Succeeded || err == nil)
+		return
+	}
+	c.Log.Made[index].Status = s.status
+	s.pending = append(s.pending, c.method.Name)
 }
 
 // execute builds the arguments, calls the method and keeps its results.
@@ -217,6 +236,9 @@ func (c *call) judge(results []reflect.Value, hasBlocked bool) (calls.Result, er
 			err, _ = reflect.TypeAssert[error](v)
 		}
 	}
+	if c.receives() {
+		err = c.statusOf(results, err)
+	}
 	switch {
 	case hasBlocked:
 		return calls.Blocked, err
@@ -241,7 +263,7 @@ func (c *call) noteSymptom(result calls.Result, err error) {
 
 // keep makes the arguments and results available to later calls.
 func (c *call) keep(results []reflect.Value) {
-	f := flattener{mayHold: func(t reflect.Type) bool { return c.surface.types[literalName(t)] == t }}
+	f := flattener{mayHold: func(t reflect.Type) bool { return c.surface.types[literalName(t)] == t || isWrapper(t) }}
 	for i, v := range results {
 		listed := calls.Blank
 		if i < len(c.statement.Results) {
@@ -275,6 +297,8 @@ func (c *call) keep(results []reflect.Value) {
 func (c *call) open(listed string, v reflect.Value) {
 	o := &object{variable: c.variable(listed), listedAs: listed, value: v, parent: c.receiver, opening: c}
 	o.closer, _ = closerOf(v.Type())
+	o.stream = newStream(v.Type())
+	c.opened = o.stream
 	switch {
 	case isCancel(v.Type()):
 		o.release = func() { v.Call(nil) }

@@ -124,9 +124,10 @@ func (f *flattener) literal(v reflect.Value, at place) (calls.Value, bool) {
 
 func (f *flattener) fields(v reflect.Value, at place) []calls.Value {
 	var list []calls.Value
-	for _, field := range fieldsOf(v.Type()) {
-		value := v.FieldByIndex(field.Index)
-		if value.IsZero() {
+	choices, _ := choicesOf(v.Type()) // only a request has to be filled
+	for _, field := range fieldsIn(choices) {
+		value, isSet := getField(v, field)
+		if !isSet {
 			continue
 		}
 		if e, ok := f.flatten(value, at.inField(field.Name)); ok {

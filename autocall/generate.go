@@ -82,6 +82,12 @@ func (r *run) weight(m *method) int {
 
 // generate returns the next call of a program, or false if it has found none.
 func (p *program) generate() (calls.Call, bool) {
+	if last := p.reading; last != nil {
+		p.reading = nil
+		c := last.statement
+		c.Results = p.resultsOf(last.method)
+		return c, true
+	}
 	const attempts = 4
 	objects := p.usable()
 	for range attempts {
@@ -95,7 +101,7 @@ func (p *program) generate() (calls.Call, bool) {
 		}
 		if c, ok := p.arguments(p.inventor(objects[1:]), m); ok {
 			c.Receiver = receiver.variable
-			c.Results = resultsOf(m, fmt.Sprintf("v%d_%d", p.id, p.position))
+			c.Results = p.resultsOf(m)
 			return c, true
 		}
 	}
@@ -196,7 +202,8 @@ func (p *program) chooseContext() calls.Value {
 }
 
 // resultsOf returns the variables for the results of a call.
-func resultsOf(m *method, first string) []string {
+func (p *program) resultsOf(m *method) []string {
+	first := fmt.Sprintf("v%d_%d", p.id, p.position)
 	var variables []string
 	for i, out := range slices.Collect(m.signature.Outs()) {
 		switch {

@@ -44,7 +44,7 @@ func (s slot) of(composite reflect.Type, element calls.Value) slot {
 	if composite.Kind() != reflect.Struct {
 		return s.element(composite.Elem())
 	}
-	f, _ := composite.FieldByName(element.Key)
+	f, _ := fieldOf(composite, element.Key)
 	return s.inField(f)
 }
 
@@ -183,15 +183,23 @@ func (in *inventor) held(s slot) (calls.Value, bool) {
 
 func (in *inventor) fields(s slot) []calls.Value {
 	var list []calls.Value
-	for _, f := range fieldsOf(s.typ) {
-		if !in.chance(in.fill / float64(1+s.depth/4)) {
+	for _, c := range in.choices[s.typ] {
+		if !c.isRequired && !in.chance(in.fill/float64(1+s.depth/4)) {
 			continue
 		}
+		f := in.choose(c)
 		if v, ok := in.invent(s.inField(f)); ok {
 			list = append(list, keyed(f.Name, v))
 		}
 	}
 	return list
+}
+
+func (in *inventor) choose(c choice) reflect.StructField {
+	if len(c.fields) == 1 {
+		return c.fields[0]
+	}
+	return pick(in.rand, c.fields...)
 }
 
 func (in *inventor) elements(s slot) []calls.Value {
@@ -232,6 +240,8 @@ func (in *inventor) scalar(t reflect.Type) (calls.Value, bool) {
 	switch {
 	case t == durationType:
 		return number(int64(pick(in.rand, 0, time.Millisecond, 100*time.Millisecond, time.Second, 3*time.Second))), true
+	case len(in.enums[t]) > 0 && in.chance(0.9): // a newer client may send other values
+		return number(pick(in.rand, in.enums[t]...)), true
 	case t.Kind() == reflect.String:
 		return in.text(), true
 	case t.Kind() == reflect.Bool:
@@ -299,12 +309,15 @@ func (in *inventor) varyComposite(s slot, v calls.Value) (calls.Value, bool) {
 	if t.Kind() != reflect.Struct {
 		return v, true
 	}
-	fields := fieldsOf(t)
-	for _, f := range fields {
-		isSet := slices.ContainsFunc(old, func(e calls.Value) bool { return e.Key == f.Name })
-		if isSet || !reshapes(2/float64(len(fields)+1)) {
+	isSet := func(f reflect.StructField) bool {
+		return slices.ContainsFunc(old, func(e calls.Value) bool { return e.Key == f.Name })
+	}
+	choices := in.choices[t]
+	for _, c := range choices {
+		if slices.ContainsFunc(c.fields, isSet) || !reshapes(2/float64(len(choices)+1)) {
 			continue
 		}
+		f := in.choose(c)
 		if e, ok := in.invent(s.inField(f)); ok {
 			v.Elements = append(v.Elements, keyed(f.Name, e))
 		}

@@ -17,6 +17,7 @@ type object struct {
 	value    reflect.Value
 	parent   *object // the receiver of the call that has returned it; nil for the client
 	opening  *call   // that call, or nil
+	stream   *stream // or nil
 
 	closer  string // the method that closes it, or ""; the client is the test's to close
 	release func() // is called after that, or is nil
@@ -27,7 +28,7 @@ type object struct {
 }
 
 // closers are the usual names of a method that ends an object's life, in order of preference.
-var closers = []string{"Close", "Stop", "Unsubscribe", "Cancel", "Rollback", "Abort", "Discard", "Release", "Unlock"}
+var closers = []string{"Close", "Stop", "Unsubscribe", "Cancel", "Rollback", "Abort", "Discard", "Release", "Unlock", "CloseResponse"}
 
 // closerOf returns the name of a type's method that closes it, and takes at most a context.
 func closerOf(t reflect.Type) (name string, ok bool) {
@@ -90,20 +91,34 @@ func (p *program) close(o *object) {
 	if wasClosed {
 		return
 	}
+	if o.stream != nil {
+		p.abandon(o)
+	}
 	if o.closer != "" {
-		p.callCloser(o)
+		p.callCloser(o, o.closer)
 	}
 	if o.release != nil {
 		o.release()
 	}
 }
 
-func (p *program) callCloser(o *object) {
-	f := o.value.MethodByName(o.closer)
+// abandon prepares a stream for its closer. That of connect-go waits for the response's header unless the
+// context has ended, and the request's goroutine ignores the context while it waits for a message.
+func (p *program) abandon(o *object) {
+	if o.opening.cancel != nil {
+		o.opening.cancel()
+	}
+	if hasMethod(o.value.Type(), "CloseRequest") {
+		p.callCloser(o, "CloseRequest")
+	}
+}
+
+func (p *program) callCloser(o *object, name string) {
+	f := o.value.MethodByName(name)
 	opening := o.opening.statement
 	made := calls.Made{
-		Call: calls.Call{Operation: opening.Operation, Receiver: o.listedAs, Method: o.closer},
-		Name: o.closer, CanEnd: true, Closing: true,
+		Call: calls.Call{Operation: opening.Operation, Receiver: o.listedAs, Method: name},
+		Name: name, CanEnd: true, Closing: true,
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.timeout) //dst:ignore wallclock virtual: it runs in a world
 	defer cancel()

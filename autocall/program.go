@@ -27,6 +27,7 @@ type program struct {
 	length   int
 	position int       // of the next call
 	objects  []*object // that it has opened, after its client; used in kernel context
+	reading  *call     // that the next one repeats, or nil: see [call.readOn]
 
 	symptom error // of a node that has not recovered: see [run.probes]
 }

@@ -28,13 +28,18 @@ var (
 // change once it is attached to a profile.
 type surface struct {
 	*examples
-	client  reflect.Type
-	all     []*method
-	methods map[reflect.Type][]*method      // of the client and of objects
-	oneofs  map[reflect.Type][]reflect.Type // the wrappers that a protobuf field of each type can hold
-	types   map[string]reflect.Type         // that an interface can hold, by their names in a value
-	skip    map[string]bool                 // whether each name of API.Skip was found
-	visited map[reflect.Type]bool           // by findOneofs
+	client   reflect.Type
+	all      []*method
+	plumbing []*method                       // of streams, which only a listed call uses
+	methods  map[reflect.Type][]*method      // of the client and of objects
+	choices  map[reflect.Type][]choice       // of the structs in arguments
+	enums    map[reflect.Type][]int64        // the values that each declares
+	oneofs   map[reflect.Type][]reflect.Type // the wrappers that a protobuf field of each type can hold
+	types    map[string]reflect.Type         // that an interface can hold, by their names in a value
+	skip     map[string]bool                 // whether each name of API.Skip was found
+	visited  map[reflect.Type]bool           // by describe
+
+	unfillable error // about a message among the arguments
 }
 
 // A method is one that may be called.
@@ -65,13 +70,12 @@ func (m *method) takesContext() bool {
 	return slices.Contains(slices.Collect(m.signature.Ins()), contextType)
 }
 
-// streamPlumbing lists the methods that each gRPC stream has for the use of generated code.
-var streamPlumbing = []string{"Context", "Header", "RecvMsg", "SendMsg", "Trailer"}
-
 func newSurface(client reflect.Type, skip []string, e *examples) (*surface, error) {
 	s := &surface{
 		examples: e, client: client, types: maps.Clone(e.types),
 		methods: map[reflect.Type][]*method{},
+		choices: map[reflect.Type][]choice{},
+		enums:   map[reflect.Type][]int64{},
 		oneofs:  map[reflect.Type][]reflect.Type{},
 		skip:    map[string]bool{},
 		visited: map[reflect.Type]bool{},
@@ -87,6 +91,15 @@ func newSurface(client reflect.Type, skip []string, e *examples) (*surface, erro
 			return nil, fmt.Errorf("API.Skip: expected the name of a method, such as %s, found %q", text.List(s.names()[:min(len(s.all), 2)]), name)
 		}
 	}
+	for _, m := range s.all {
+		s.describe(m.signature)
+		if s.unfillable != nil {
+			return nil, fmt.Errorf("cannot fill the request of %s: %w; use the types of protoc-gen-go, or list the method in API.Skip", m.Name, s.unfillable)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(e.types)) {
+		s.describe(e.types[name])
+	}
 	if len(s.all) == 0 {
 		return nil, fmt.Errorf("expected a client with exported methods, found none in %v, apart from Close and those of API.Skip", client)
 	}
@@ -100,22 +113,22 @@ func (s *surface) addMethods(t reflect.Type, methods iter.Seq2[string, reflect.T
 	if t != s.client {
 		closer, _ = closerOf(t)
 	}
-	_, isStream := t.MethodByName("RecvMsg")
 	for goName, signature := range methods {
 		name := prefix + goName
 		if _, isSkipped := s.skip[name]; isSkipped {
 			s.skip[name] = true
 			continue
 		}
-		if goName == closer || isStream && slices.Contains(streamPlumbing, goName) {
+		if goName == closer {
 			continue
 		}
 		m := &method{Method: &calls.Method{Name: name}, goName: goName, signature: signature}
-		s.all = append(s.all, m)
-		s.methods[t] = append(s.methods[t], m)
-		for in := range signature.Ins() {
-			s.findOneofs(in)
+		if isPlumbing(t, goName) {
+			s.plumbing = append(s.plumbing, m)
+		} else {
+			s.all = append(s.all, m)
 		}
+		s.methods[t] = append(s.methods[t], m)
 		for out := range signature.Outs() {
 			if out == s.client || !isObject(out) {
 				continue
@@ -153,6 +166,11 @@ func methodsOf(t reflect.Type) iter.Seq2[string, reflect.Type] {
 			}
 		}
 	}
+}
+
+func hasMethod(t reflect.Type, name string) bool {
+	_, ok := t.MethodByName(name)
+	return ok
 }
 
 // isOfMutex reports whether a method has the name and signature of one of sync.RWMutex. A type that embeds
@@ -193,6 +211,9 @@ func servicesOf(client reflect.Type) iter.Seq2[string, reflect.Type] {
 
 // isObject tells a handle, such as a stream or a transaction, from data that has methods.
 func isObject(t reflect.Type) bool {
+	if isStream(t) {
+		return true
+	}
 	_, isMessage := t.MethodByName("ProtoMessage")
 	isHandle := t.Kind() == reflect.Pointer || t.Kind() == reflect.Interface
 	if !isHandle || isMessage || t.Implements(errorType) {
@@ -239,18 +260,27 @@ func fieldsOf(t reflect.Type) []reflect.StructField {
 	return fields
 }
 
-// findOneofs notes the wrappers of the protobuf messages that are parts of a type.
-func (s *surface) findOneofs(t reflect.Type) {
+// describe notes the fields, the wrappers and the enums that are parts of a type, or of a function's parameters.
+func (s *surface) describe(t reflect.Type) {
 	if s.visited[t] {
 		return
 	}
 	s.visited[t] = true
 	switch t.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Map:
-		s.findOneofs(t.Elem())
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		s.describe(t.Elem())
+	case reflect.Func:
+		for in := range t.Ins() {
+			s.describe(in)
+		}
+	case reflect.Int32:
+		s.enums[t] = enumValues(t)
 	case reflect.Struct:
-		for _, f := range fieldsOf(t) {
-			s.findOneofs(f.Type)
+		choices, err := choicesOf(t)
+		s.choices[t] = choices
+		s.unfillable = cmp.Or(s.unfillable, err)
+		for _, f := range fieldsIn(choices) {
+			s.describe(f.Type)
 			if f.Tag.Get("protobuf_oneof") != "" {
 				s.addWrappers(f.Type, wrappersOf(t))
 			}
@@ -263,31 +293,9 @@ func (s *surface) addWrappers(oneof reflect.Type, wrappers []any) {
 		if t := reflect.TypeOf(wrapper); t.Implements(oneof) {
 			s.oneofs[oneof] = append(s.oneofs[oneof], t)
 			s.types[literalName(t)] = t
-			s.findOneofs(t)
+			s.describe(t)
 		}
 	}
-}
-
-// wrappersOf returns a value of each type that the oneof fields of a message can hold. It uses reflection,
-// so that a test does not depend on a protobuf module through dst.
-func wrappersOf(message reflect.Type) []any {
-	v := reflect.New(message)
-	if older, ok := reflect.TypeAssert[interface{ XXX_OneofWrappers() []any }](v); ok {
-		return older.XXX_OneofWrappers()
-	}
-	for _, name := range []string{"ProtoReflect", "ProtoMessageInfo"} {
-		getter := v.MethodByName(name)
-		if !getter.IsValid() {
-			return nil
-		}
-		v = reflect.ValueOf(getter.Call(nil)[0].Interface())
-	}
-	field := v.Elem().FieldByName("OneofWrappers")
-	if !field.IsValid() {
-		return nil
-	}
-	wrappers, _ := reflect.TypeAssert[[]any](field)
-	return wrappers
 }
 
 func (s *surface) names() []string {

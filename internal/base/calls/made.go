@@ -33,6 +33,14 @@ type Made struct {
 	CanEnd  bool // it has a context, or a receiver that can be closed
 	IsAlone bool // no object was open, apart from its receiver and the parents of that
 	Closing bool // it is the Close at the end of an object's life, which no script lists
+
+	Status *Status // of the stream that it has opened or sent on, or nil
+}
+
+// A Status says how a stream has ended. Its Result is Running if the run has not seen that.
+type Status struct {
+	Result Result
+	Error  string
 }
 
 // ScriptOf returns the script that makes the same calls.

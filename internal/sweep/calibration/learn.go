@@ -46,6 +46,9 @@ func (c *Calibrator) learn(made []calls.Made) (isNews bool) {
 		}
 		m, t := c.Profile.Method(call.Name), c.tallies[call.Name]
 		m.Calls++
+		if call.Status != nil {
+			t.unfit = "no call has received the status of its stream"
+		}
 		example := calls.Call{Method: call.Method, Args: calls.Rename(call.Args, generalize), Variadic: call.Variadic}
 		switch result, message := resultOf(made[i:]); result {
 		case calls.Succeeded:
@@ -77,11 +80,14 @@ func (c *Calibrator) learn(made []calls.Made) (isNews bool) {
 }
 
 // resultOf returns the result of the first of some calls. One that opens a stream succeeds with any
-// arguments, so it counts as failed if all later calls of the stream do.
+// arguments, so it counts as the stream's status. Without one, it fails if all later calls of the object do.
 func resultOf(made []calls.Made) (result calls.Result, message string) {
 	const horizon = 100 // calls within which an object is closed
 	first := made[0]
 	result, message = first.Result, first.Error
+	if result == calls.Succeeded && first.Status != nil {
+		return first.Status.Result, first.Status.Error
+	}
 	for _, later := range made[1:min(len(made), horizon)] {
 		if later.Closing || !slices.Contains(first.Results, later.Receiver) {
 			continue
