@@ -293,7 +293,8 @@ func (in *inventor) varyComposite(s slot, v calls.Value) (calls.Value, bool) {
 	old := v.Elements
 	v.Elements = nil
 	for _, e := range old {
-		if reshapes(0.25) {
+		requires := func(c choice) bool { return c.isRequired && c.fields[0].Name == e.Key }
+		if !slices.ContainsFunc(in.choices[t], requires) && reshapes(0.25) {
 			continue
 		}
 		varied, ok := in.vary(s.of(t, e), e)
