@@ -188,7 +188,7 @@ func (c *call) invoke(f reflect.Value, args []reflect.Value) (results []reflect.
 		c.iterate(v)
 	}
 
-	isLate := time.Since(start) >= patience
+	isLate := time.Since(start) > patience-time.Millisecond // connect-go rounds the server's timeout down
 	c.isHurried = c.isHurried || isLate
 	return results, isLate && isTelling
 }

@@ -79,8 +79,6 @@ func (c *call) follow(s *stream, result calls.Result, err error) {
 	if s.isOver {
 		return
 	}
-	// A watch never has a status. Without faults, its silence means that the server has accepted the request.
-	isSilentWatch := result == calls.Blocked && c.Calibrating && !hasMethod(c.receiver.value.Type(), "Send")
 	isLast := strings.HasPrefix(c.method.goName, "CloseAnd")
 	switch {
 	case result == calls.Failed:
@@ -89,13 +87,23 @@ func (c *call) follow(s *stream, result calls.Result, err error) {
 		s.messages++
 		c.readOn()
 		return
-	case err == nil, result == calls.Succeeded, s.messages > 0, isSilentWatch:
+	case err == nil, result == calls.Succeeded, c.isWatch(s, result):
 		s.status.Result = calls.Succeeded
 	}
 	s.isOver = true
 	for _, name := range s.pending {
 		c.Tally(name, s.status.Result == calls.Succeeded)
 	}
+}
+
+// isWatch reports whether a stream for which the call has waited in vain stays open by design. Under
+// faults, its status may just have been lost.
+func (c *call) isWatch(s *stream, result calls.Result) bool {
+	if !c.Calibrating {
+		return s.messages > 0 && len(c.receiver.opening.method.Works) > 0
+	}
+	holdsRequest := result == calls.Blocked && !hasMethod(c.receiver.value.Type(), "Send")
+	return s.messages > 0 || holdsRequest
 }
 
 // readOn makes half of the generated programs repeat a call that has received a message. Otherwise few

@@ -216,6 +216,9 @@ func init() {
 func TestStreamSucceedsByItsStatus(t *testing.T) {
 	for name := range clients {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() {
+				t.Skip("calibration takes seconds")
+			}
 			p := newProject(t, name)
 			p.calibrate().Passes(t)
 			for _, method := range []string{"Empty", "Long", "Silent", "Watch", "Chat"} {
