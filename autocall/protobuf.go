@@ -17,11 +17,12 @@ type choice struct {
 	isRequired bool
 }
 
-// choicesOf returns what a literal of a struct can set. For a message that exports no fields, the descriptor says that.
+// choicesOf returns what a literal of a struct can set. If a message exports no fields, its descriptor lists them.
 func choicesOf(t reflect.Type) ([]choice, error) {
+	isEnvelope := strings.HasPrefix(t.String(), "connect.Request[") // a caller always gives it a message
 	var choices []choice
 	for _, f := range fieldsOf(t) {
-		isRequired := strings.Contains(f.Tag.Get("protobuf"), ",req,") || strings.HasPrefix(t.String(), "connect.Request[")
+		isRequired := isEnvelope || strings.Contains(f.Tag.Get("protobuf"), ",req,")
 		choices = append(choices, choice{fields: []reflect.StructField{f}, isRequired: isRequired})
 	}
 	if len(choices) > 0 || !hasMethod(reflect.PointerTo(t), "ProtoReflect") {

@@ -211,11 +211,8 @@ func servicesOf(client reflect.Type) iter.Seq2[string, reflect.Type] {
 
 // isObject tells a handle, such as a stream or a transaction, from data that has methods.
 func isObject(t reflect.Type) bool {
-	if isStream(t) {
-		return true
-	}
 	_, isMessage := t.MethodByName("ProtoMessage")
-	isHandle := t.Kind() == reflect.Pointer || t.Kind() == reflect.Interface
+	isHandle := t.Kind() == reflect.Pointer || t.Kind() == reflect.Interface || isStream(t)
 	if !isHandle || isMessage || t.Implements(errorType) {
 		return false
 	}
