@@ -11,10 +11,16 @@ import (
 // matchesOne reports whether the parts by which a loop picks an entry are taken to identify it.
 // Several parts usually do, such as a host and a port.
 func (f *flow) matchesOne(loop node, parts []ast.Expr) bool {
-	if len(parts) == 1 && f.keys.of != nil {
+	if len(parts) == 1 && f.keys.of != nil && !f.overHeader(loop) {
 		return !f.isShared(find(loop, parts[0]))
 	}
 	return len(parts) > 0
+}
+
+// overHeader reports whether a loop ranges over a header, whose keys have only one spelling.
+func (p *program) overHeader(loop node) bool {
+	x, ok := loop.Node().(*ast.RangeStmt)
+	return ok && slices.Contains([]string{"net/http.Header", "net/textproto.MIMEHeader"}, qualifiedType(p.typeOf(loop.Child(x.X))))
 }
 
 // lossy matches the functions that exist to give one result for different arguments.
