@@ -2,6 +2,7 @@ package module
 
 import (
 	"go/ast"
+	"go/types"
 	"regexp"
 	"slices"
 
@@ -24,7 +25,7 @@ func (p *program) overHeader(loop node) bool {
 }
 
 // lossy matches the functions that exist to give one result for different arguments.
-var lossy = regexp.MustCompile(`^((strings|bytes)\.(EqualFold|ToLower|ToUpper|TrimSpace)|path(/filepath)?\.(Base|Dir|Ext)|net/.*\.Canonical\w+|time\.Time\.(Round|Truncate))$`)
+var lossy = regexp.MustCompile(`^((strings|bytes)\.(ToLower|ToUpper|TrimSpace)|path(/filepath)?\.(Base|Dir|Ext)|net/.*\.Canonical\w+|time\.Time\.(Round|Truncate))$`)
 
 // isShared reports whether several entries are likely to be equal in a part.
 func (f *flow) isShared(part node) bool {
@@ -40,7 +41,13 @@ func (f *flow) isShared(part node) bool {
 }
 
 // isSharedField reports whether n is a field that neither holds the map's key nor is named like a key.
+// A search by a plain integer, unlike one by an enumeration, is usually for a serial number.
 func (f *flow) isSharedField(n node) bool {
 	v := f.variable(n)
-	return v != nil && v.IsField() && isBasic(v.Type()) && !identifier.MatchString(v.Name()) && !f.holdsKey(v)
+	if v == nil || !v.IsField() || !isBasic(v.Type()) {
+		return false
+	}
+	plain, ok := types.Unalias(v.Type()).(*types.Basic)
+	isNumber := ok && plain.Info()&types.IsInteger != 0
+	return !isNumber && !identifier.MatchString(v.Name()) && !f.holdsKey(v)
 }
