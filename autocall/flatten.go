@@ -31,7 +31,7 @@ type part struct {
 // A place says where a part was found.
 type place struct {
 	reference calls.Value // or the zero Value if no expression selects the part
-	origin    string      // like the reference, with the method for the variable and without indexes
+	origin    string      // like the reference, with the method for the variable and with empty indexes
 	field     string      // the nearest that holds the part, or ""
 	isSpare   bool        // it is too far down a list to be worth a place in the pools
 }
@@ -51,6 +51,7 @@ func (p place) inField(name string) place {
 
 func (p place) at(index string, position int) place {
 	p.reference.Path += "[" + index + "]"
+	p.origin += "[]"
 	p.isSpare = p.isSpare || position >= pooledElements
 	return p
 }

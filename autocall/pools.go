@@ -178,6 +178,6 @@ func (p *pools) classOf(v calls.Value) (class, bool) {
 }
 
 // originOf returns the key in byOrigin for a reference of the calibration file.
-func originOf(v calls.Value) string { return v.Text + index.ReplaceAllString(v.Path, "") }
+func originOf(v calls.Value) string { return v.Text + index.ReplaceAllString(v.Path, "[]") }
 
 var index = regexp.MustCompile(`\[("(\\.|[^"])*"|[^]]*)\]`)
