@@ -104,6 +104,11 @@ func processPatches() []Patch {
 			{Find: "\t\to.writeLine(line",
 				Replace: "\t\tif o.c.dstTap != nil {\n\t\t\tif line = o.c.dstTap(line); line == nil {\n\t\t\t\tcontinue\n\t\t\t}\n\t\t}\n\t\to.c.dstShowParents(line)\n$0"},
 		}},
+		// A pattern that selects a seed does not match the subtests of its body, which are its siblings.
+		{File: "testing/match.go", Edits: []Edit{
+			{In: "func (m *matcher) fullName(", Find: "\tok, partial = m.filter.matches(elem, m.matchFunc)\n",
+				Replace: "\tok = c.dstRunsWorld()\n\tif !ok {\n\t$0\t}\n"},
+		}},
 		// Package os checks once whether the system has descriptors of processes (pidfd). Hosts
 		// have them, the real machine may not. But os.FindProcess gets none on a host: only a
 		// finalizer would close it, and hosts have no finalizers.

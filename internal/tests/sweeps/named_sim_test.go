@@ -74,3 +74,22 @@ func TestReplacedFailureDoesNotPassByItsName(t *testing.T) {
 	p.run("SENDER=c", "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/kept=14 ", "it is now saved as")
 	p.run("SENDER=c", byName).Has(t, "expected the saved failure 14")
 }
+
+func init() {
+	child.Tests["checks in a subtest"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			t.Run("outer", func(t *testing.T) {
+				t.Run("check", func(t *testing.T) { t.Error("bad luck") })
+			})
+		})
+	}
+}
+
+// The body's subtests are siblings of the seed's, so the seed's name does not match them.
+func TestNameSelectsSubtestsOfBody(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "checks in a subtest")
+	p.run("-test.run=^TestChild$/^seed=9$").Has(t, "bad luck")
+	p.run("-test.run=^TestChild$/^kept=9$").Has(t, "bad luck")
+	p.run("-test.run=^TestChild$/^seed=9$", "-test.skip=TestChild/outer").Passes(t)
+}
