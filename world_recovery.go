@@ -107,6 +107,9 @@ func noteShutdown(running func() []netip.AddrPort) (timedOut func()) {
 	return func() {
 		sched.Enter()
 		defer sched.Leave()
-		s.TimedOut, s.GaveUp = true, s.Busy()
+		couldEnd := func(request netip.AddrPort) bool {
+			return isOfClient(request) && !h.m.Stack().Retransmits(request.Addr())
+		}
+		s.TimedOut, s.GaveUp = true, slices.ContainsFunc(running(), couldEnd)
 	}
 }

@@ -66,6 +66,22 @@ func (s *Stack) HasDialed(to netip.AddrPort) bool {
 	return peer != nil && slices.Contains(s.contact(peer).ports, to.Port())
 }
 
+// Retransmits reports whether TCP is repeating a segment between the stack and the host with an address, in
+// either direction. It is the simulator's own, and is called in kernel context.
+func (s *Stack) Retransmits(addr netip.Addr) bool {
+	peer := s.peerAt(addr)
+	return peer != nil && (s.retransmitsTo(peer) || peer.retransmitsTo(s))
+}
+
+func (s *Stack) retransmitsTo(peer *Stack) bool {
+	for t := s.sockets.first; t != nil; t = t.nextSock {
+		if !t.dead() && t.retries > 0 && s.peerAt(t.remote.Addr()) == peer {
+			return true
+		}
+	}
+	return false
+}
+
 // peerAt returns the other host that has an address, or nil.
 func (s *Stack) peerAt(a netip.Addr) *Stack {
 	if peer := s.n.byAddr(a.Unmap()); peer != s {

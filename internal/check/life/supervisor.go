@@ -117,7 +117,7 @@ type Shutdown struct {
 	Call     event.Frame
 	Busy     func() bool // reports whether a client's request is still running
 	TimedOut bool
-	GaveUp   bool // it was busy then
+	GaveUp   bool // it was busy then, and not for lack of a network
 }
 
 // Add returns the service of a new host.

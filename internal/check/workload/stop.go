@@ -96,7 +96,7 @@ func (c *Clients) judgeStop(h Host, e life.Ending) *event.Failure {
 		return nil
 	}
 	how := "it " + strings.ReplaceAll(e.Text, "\n", "; ")
-	cut := slices.IndexFunc(p.Shutdowns, func(s *life.Shutdown) bool { return s.GaveUp || s.Busy() })
+	cut := slices.IndexFunc(p.Shutdowns, func(s *life.Shutdown) bool { return s.GaveUp || !s.TimedOut && s.Busy() })
 	switch {
 	case cut >= 0 && p.Shutdowns[cut].GaveUp:
 		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", p.Shutdowns[cut].Call, how)

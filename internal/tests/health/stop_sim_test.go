@@ -112,6 +112,41 @@ func TestShutdownGivesUpOnAClient(t *testing.T) {
 	}
 }
 
+// No timeout is long enough for a request whose rest the network withholds.
+func TestShutdownGivesUpBehindPartition(t *testing.T) {
+	test := func(restIsCut bool) func(*dst.World) {
+		return alone(func(w *dst.World) func(int) error {
+			open := func() (func(), error) { return serveStreams(":80"), nil }
+			dst.Embed(w.Host("a"), open, func(stop func()) error {
+				stop()
+				return nil
+			})
+			server := w.Host("a").WaitTCP(80)
+			return func(id int) error {
+				if id != 1 {
+					return nil
+				}
+				c, err := net.Dial("tcp", "a:80")
+				if err != nil {
+					return err
+				}
+				_, _ = c.Write([]byte("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\nab"))
+				time.Sleep(100 * time.Millisecond)
+				if restIsCut {
+					w.Net().Cut("app", "a")
+				}
+				_, _ = c.Write([]byte("cd"))
+				server.Stop()
+				w.Net().Heal()
+				server.Restart()
+				return c.Close()
+			}
+		})
+	}
+	dst.Run(t, test(true), dst.Seeds(1))
+	dst.Run(t, test(false), dst.Seeds(1), dst.ExpectFailure("host a did not stop cleanly .* gave up on a request"))
+}
+
 // Shutdown polls at about 0.5 s and 1 s, so it times out although the stream has ended in between.
 func TestShutdownMissesTheEndOfAPeersStream(t *testing.T) {
 	dst.Run(t, alone(func(w *dst.World) func(int) error {
