@@ -12,7 +12,9 @@ var guestFiles = [...]struct {
 	private   bool // only guests see it
 }{
 	{"/", "sys", makeSys, false},
-	{"/var", "run", makeVarRun, false},
+	{"/var", "run", linkToRun("run"), false},
+	{"/var", "lock", linkToRun("lock"), false},
+	{"/run", "lock", linkToRun("lock"), false},
 	{"/etc", "localtime", makeLocaltime, true}, // it would rename the time zone of Go code
 }
 
@@ -71,10 +73,13 @@ func (m *Machine) accounts(root, nobody string) []byte {
 	return []byte(text)
 }
 
-func makeVarRun(dir *simfs.Inode) *simfs.Inode {
-	links := dir.Hidden("links")
-	links.PresetSymlink("run", func() string { return "/run" })
-	return links.Entry("run")
+// linkToRun returns a function that makes a link to /run, which is on the disk and so can hold files.
+func linkToRun(name string) func(dir *simfs.Inode) *simfs.Inode {
+	return func(dir *simfs.Inode) *simfs.Inode {
+		links := dir.Hidden("links")
+		links.PresetSymlink(name, func() string { return "/run" })
+		return links.Entry(name)
+	}
 }
 
 // makeSys makes the part of /sys from which programs count the cores.

@@ -222,6 +222,9 @@ func (p *Process) sysSetID(c *Call, ids *[3]uint32, count int) (uintptr, syscall
 	if count == 2 && (id[0] != keep || id[1] != keep && id[1] != was) {
 		ids[2] = ids[1]
 	}
+	if root && p.creds.uid[1] != 0 && p.guest == nil { // installed servers refuse to run as root
+		p.noteGap(c.Trap, "permission checks for files, ports and signals")
+	}
 	return 0, 0
 }
 

@@ -13,8 +13,8 @@ import (
 // A host has few of the files and programs of a real machine. So if Go code looks for one in vain, the
 // likely reason is that it is not simulated. Guests probe for dozens of them as a matter of course.
 
-// reportMissingFile reports the path of a call that has failed with ENOENT, if Linux may have the file.
-func (p *Process) reportMissingFile(c *Call) {
+// reportSystemFile reports the path of a call that has failed, after some words, if Linux may have the file.
+func (p *Process) reportSystemFile(c *Call, words string) {
 	i := slices.IndexFunc(calls[c.Trap].args[:], func(k argKind) bool { return k == aPath || k == aName })
 	if i < 0 || p.guest != nil {
 		return
@@ -29,7 +29,7 @@ func (p *Process) reportMissingFile(c *Call) {
 	}
 	name, _ = p.fs.Locate(at, name, false)
 	if file := p.systemFile(name); file != "" {
-		p.noteGap(c.Trap, "the file "+file)
+		p.noteGap(c.Trap, words+" "+file)
 	}
 }
 

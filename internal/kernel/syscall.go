@@ -48,7 +48,9 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 func (p *Process) failed(c *Call, errno syscall.Errno) {
 	switch errno {
 	case syscall.ENOENT:
-		p.reportMissingFile(c)
+		p.reportSystemFile(c, "the file")
+	case syscall.EACCES:
+		p.reportSystemFile(c, "writing the file")
 	case syscall.EFBIG:
 		if p.rlimits[syscall.RLIMIT_FSIZE].cur != unlimited {
 			p.Signal(syscall.SIGXFSZ)

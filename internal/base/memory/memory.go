@@ -58,7 +58,7 @@ func (s System) Available() int64 {
 }
 
 // Cores returns the number of processes that a command may run at once, if each runs worlds.
-var Cores = sync.OnceValue(func() int { return Real.fit(runtime.GOMAXPROCS(0)) }) //dst:ignore escape a command, outside of worlds
+var Cores = sync.OnceValue(func() int { return Real.fit(runtime.GOMAXPROCS(0)) })
 
 // fit returns how many of n processes can each run a world up to the memory limit. It is at least 1.
 func (s System) fit(n int) int {

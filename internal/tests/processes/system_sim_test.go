@@ -26,7 +26,7 @@ func TestOutboundAddress(t *testing.T) {
 			if err != nil {
 				w.Fatalf("%v", err)
 			}
-			defer c.Close()
+			defer func() { _ = c.Close() }()
 			_, err = c.Write([]byte("x"))
 			if from := c.LocalAddr().(*net.UDPAddr).AddrPort().Addr(); from != h.Addr() || !errors.Is(err, syscall.ENETUNREACH) {
 				w.Failf("the address is %v, and a write returns %v", from, err)
@@ -39,7 +39,8 @@ func TestStandardDirectories(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		h := w.Host("a")
 		h.Do(func() {
-			err := errors.Join(os.WriteFile("/var/run/pid", nil, 0o600), os.WriteFile("/dev/shm/lock", nil, 0o600))
+			err := errors.Join(os.WriteFile("/var/run/pid", nil, 0o600), os.WriteFile("/dev/shm/lock", nil, 0o600),
+				os.WriteFile("/var/lock/a", nil, 0o600), os.Remove("/run/lock/a"))
 			if err != nil {
 				w.Failf("%v", err)
 			}
@@ -65,7 +66,7 @@ func TestOwnProcesses(t *testing.T) {
 				w.Failf("/proc/self leads to %q, and /proc has %q", self, all)
 			}
 			parent, _ := os.FindProcess(os.Getppid())
-			defer parent.Release()
+			defer func() { _ = parent.Release() }()
 			_, errStatus := os.ReadFile("/proc/1/status")
 			err := errors.Join(errStatus, parent.Kill(), syscall.Kill(os.Getppid(), 0))
 			if err != nil {
@@ -126,4 +127,18 @@ func TestMaxFilesAppliesAtOnce(t *testing.T) {
 
 func TestDefaultFileLimitNamesItsRemedy(t *testing.T) {
 	child.Run(t, "out of files", "-dst.shrink=0").Has(t, "limit of 4096 open files; Host.MaxFiles")
+}
+
+func init() {
+	child.Tests["privileges"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a").Do(func() {
+				w.Failf("%v, %v", os.WriteFile("/proc/self/oom_score_adj", []byte("1"), 0), syscall.Setuid(65534))
+			})
+		}, dst.Seeds(1))
+	}
+}
+
+func TestPrivilegesAreReported(t *testing.T) {
+	child.Run(t, "privileges", "-dst.shrink=0").Has(t).Reports(t, "writing the file /proc/self/oom_score_adj", "permission checks")
 }
