@@ -29,6 +29,8 @@ type process struct {
 	deathSignal syscall.Signal // see PR_SET_PDEATHSIG
 	vforker     *thread        // waits until this process executes a program or ends
 
+	options map[uintptr]uintptr // that prctl has set, by the option that reads each
+
 	actions [lastSignal + 1]action
 	pending signalQueue
 	timers  []*timer
@@ -160,7 +162,7 @@ func (t *thread) refuseClone(flags uint32) (uintptr, syscall.Errno) {
 // fork returns the thread of a new process.
 func (t *thread) fork(shareMemory bool) *thread {
 	p := t.p
-	c := &process{sys: p.sys, m: p.m, space: p.space, parent: p, actions: p.actions, tsc: p.tsc}
+	c := &process{sys: p.sys, m: p.m, space: p.space, parent: p, actions: p.actions, tsc: p.tsc, options: maps.Clone(p.options)}
 	if shareMemory {
 		c.space.users++
 	} else {
@@ -194,9 +196,16 @@ func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
 		noNewPrivs, getNoNewPrivs, disableTHP, getTHPDisabled, ambientCapabilities = 38, 39, 41, 42, 47
 		lastCapability, timerSlack                                                 = 40, 50_000
 	)
-	switch a[0] {
-	case syscall.PR_GET_DUMPABLE, syscall.PR_GET_TIMERSLACK, syscall.PR_GET_KEEPCAPS, getNoNewPrivs, getTHPDisabled:
-		t.p.k.Ignores(t.call, "setting an option that the program reads back")
+	getterOf := map[uintptr]uintptr{
+		syscall.PR_SET_DUMPABLE: syscall.PR_GET_DUMPABLE, syscall.PR_SET_TIMERSLACK: syscall.PR_GET_TIMERSLACK,
+		syscall.PR_SET_KEEPCAPS: syscall.PR_GET_KEEPCAPS, noNewPrivs: getNoNewPrivs, disableTHP: getTHPDisabled,
+	}
+	if getter, ok := getterOf[a[0]]; ok { // a simulated process can observe these only by reading them back
+		t.p.options[getter] = a[1]
+		return 0, 0
+	}
+	if value, ok := t.p.options[a[0]]; ok {
+		return value, 0
 	}
 	switch a[0] {
 	case syscall.PR_SET_PDEATHSIG:
@@ -231,8 +240,6 @@ func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
 		return timerSlack, 0
 	case syscall.PR_GET_DUMPABLE:
 		return 1, 0
-	case syscall.PR_SET_DUMPABLE, syscall.PR_SET_TIMERSLACK, syscall.PR_SET_KEEPCAPS, noNewPrivs, disableTHP:
-		// These have no effect that a simulated process can observe.
 	default:
 		return t.lacks(kernel.PrctlOption, a[0])
 	}

@@ -90,6 +90,7 @@ func (s *System) start(k *kernel.Process, name string, own *linked.Executable) (
 		env = append(env, key+"="+vars[key])
 	}
 	p := &process{sys: s, k: k, m: s.machineOf(k.Machine()), tests: own != nil && own.Tests}
+	p.options = map[uintptr]uintptr{}
 	image, err := p.open(file, append([]string{program}, k.Args()[1:]...), env)
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		err = fmt.Errorf("cannot execute %s: %w", program, errno)

@@ -142,3 +142,24 @@ func init() {
 func TestPrivilegesAreReported(t *testing.T) {
 	child.Run(t, "privileges", "-dst.shrink=0").Has(t).Reports(t, "writing the file /proc/self/oom_score_adj", "permission checks")
 }
+
+// A test may supply the files of a cgroup or a secret, below directories that are made on demand.
+func TestOwnFilesInSystemDirectories(t *testing.T) {
+	paths := []string{"/sys/fs/cgroup/cpu.max", "/var/run/secrets/token", "/var/lock/app/lock"}
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		for _, path := range paths {
+			if err := h.Disk().WriteFile(path, []byte("text")); err != nil {
+				w.Failf("%v", err)
+			}
+		}
+		h.PowerLoss()
+		h.Boot(nil).Do(func() {
+			for _, path := range paths {
+				if text, err := os.ReadFile(path); string(text) != "text" {
+					w.Failf("%s has %q: %v", path, text, err)
+				}
+			}
+		})
+	}, dst.Seeds(1))
+}

@@ -373,6 +373,7 @@ static void children(void) {
 		_exit(read(fds[0], &c, 1));
 	}
 	CHECK(status_of(child) == 1 << 8 && close(fds[1]) == 0 && read(fds[0], &child, 1) == 0);
+	CHECK(prctl(PR_SET_TIMERSLACK, 1234) == 0 && prctl(PR_GET_TIMERSLACK) == 1234);
 	signal(SIGCHLD, SIG_IGN);
 	if (fork() == 0) _exit(0);
 	FAILS(wait(NULL), ECHILD);
