@@ -29,7 +29,7 @@ type process struct {
 	deathSignal syscall.Signal // see PR_SET_PDEATHSIG
 	vforker     *thread        // waits until this process executes a program or ends
 
-	options map[uintptr]uintptr // that prctl has set, by the option that reads each
+	options map[uintptr]uintptr // of prctl, by the option that reads each: see getterOf
 
 	actions [lastSignal + 1]action
 	pending signalQueue
@@ -190,17 +190,27 @@ func (t *thread) sysExit(a args) (uintptr, syscall.Errno) {
 	return 0, 0
 }
 
+// Options of prctl that package syscall lacks.
+const noNewPrivs, getNoNewPrivs, disableTHP, getTHPDisabled, ambientCapabilities = 38, 39, 41, 42, 47
+
+// getterOf has the options of prctl that a simulated process can observe only by reading them back.
+var getterOf = map[uintptr]uintptr{
+	syscall.PR_SET_DUMPABLE: syscall.PR_GET_DUMPABLE, syscall.PR_SET_TIMERSLACK: syscall.PR_GET_TIMERSLACK,
+	syscall.PR_SET_KEEPCAPS: syscall.PR_GET_KEEPCAPS, noNewPrivs: getNoNewPrivs, disableTHP: getTHPDisabled,
+}
+
+// defaultOptions returns their values in a process that has set none.
+func defaultOptions() map[uintptr]uintptr {
+	return map[uintptr]uintptr{
+		syscall.PR_GET_DUMPABLE: 1, syscall.PR_GET_TIMERSLACK: 50_000,
+		syscall.PR_GET_KEEPCAPS: 0, getNoNewPrivs: 0, getTHPDisabled: 0,
+	}
+}
+
 // sysPrctl is prctl(2).
 func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
-	const (
-		noNewPrivs, getNoNewPrivs, disableTHP, getTHPDisabled, ambientCapabilities = 38, 39, 41, 42, 47
-		lastCapability, timerSlack                                                 = 40, 50_000
-	)
-	getterOf := map[uintptr]uintptr{
-		syscall.PR_SET_DUMPABLE: syscall.PR_GET_DUMPABLE, syscall.PR_SET_TIMERSLACK: syscall.PR_GET_TIMERSLACK,
-		syscall.PR_SET_KEEPCAPS: syscall.PR_GET_KEEPCAPS, noNewPrivs: getNoNewPrivs, disableTHP: getTHPDisabled,
-	}
-	if getter, ok := getterOf[a[0]]; ok { // a simulated process can observe these only by reading them back
+	const lastCapability = 40
+	if getter, ok := getterOf[a[0]]; ok {
 		t.p.options[getter] = a[1]
 		return 0, 0
 	}
@@ -228,7 +238,7 @@ func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
 			return 0, syscall.EINVAL
 		}
 		return 1, 0
-	case syscall.PR_GET_SECUREBITS, syscall.PR_GET_KEEPCAPS, syscall.PR_GET_SECCOMP, getNoNewPrivs, getTHPDisabled:
+	case syscall.PR_GET_SECUREBITS, syscall.PR_GET_SECCOMP:
 	case ambientCapabilities:
 		const isSet, raise = 1, 2
 		if a[1] == raise {
@@ -236,10 +246,6 @@ func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
 		} else if a[1] == isSet && a[2] > lastCapability {
 			return 0, syscall.EINVAL
 		}
-	case syscall.PR_GET_TIMERSLACK:
-		return timerSlack, 0
-	case syscall.PR_GET_DUMPABLE:
-		return 1, 0
 	default:
 		return t.lacks(kernel.PrctlOption, a[0])
 	}

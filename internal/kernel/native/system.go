@@ -89,8 +89,7 @@ func (s *System) start(k *kernel.Process, name string, own *linked.Executable) (
 	for _, key := range slices.Sorted(maps.Keys(vars)) {
 		env = append(env, key+"="+vars[key])
 	}
-	p := &process{sys: s, k: k, m: s.machineOf(k.Machine()), tests: own != nil && own.Tests}
-	p.options = map[uintptr]uintptr{}
+	p := &process{sys: s, k: k, m: s.machineOf(k.Machine()), tests: own != nil && own.Tests, options: defaultOptions()}
 	image, err := p.open(file, append([]string{program}, k.Args()[1:]...), env)
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		err = fmt.Errorf("cannot execute %s: %w", program, errno)
