@@ -253,8 +253,8 @@ func (o *Observation) notePacket(e *event.Event) {
 // optional reports whether a path is one that the standard library, the dynamic linker or a driver
 // tries and can do without.
 func optional(name string) bool {
-	return strings.HasSuffix(name, "/lib/time/zoneinfo.zip") || strings.HasPrefix(name, "/sys/") || slices.ContainsFunc([]string{
-		"/etc/localtime", "/etc/services", "/etc/protocols", "/etc/mdns.allow", "/etc/pki/tls/certs",
+	return strings.HasSuffix(name, "/lib/time/zoneinfo.zip") || slices.ContainsFunc([]string{
+		"/sys", "/etc/localtime", "/etc/services", "/etc/protocols", "/etc/mdns.allow", "/etc/pki/tls/certs",
 		"/etc/mime.types", "/etc/apache/mime.types", "/etc/apache2/mime.types", "/etc/httpd/conf/mime.types",
 		"/usr/share/mime", "/usr/local/share/mime",
 		"/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo",
