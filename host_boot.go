@@ -8,7 +8,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/life"
@@ -105,7 +104,7 @@ func (h *Host) boot() {
 		main, kind = b.pkg.run, life.Program
 	}
 	b.Process, h.current = h.service.Boot(kind), b
-	hook.Of(h.m.Disk()).CachesZone = b.pkg == nil && h.w.request.Generation.Has(generation.CachedTimeZone)
+	hook.Of(h.m.Disk()).CachesZone = b.pkg == nil
 	h.w.checker.WatchOpens(chaosHost{h.m, h})
 	if r := h.w.recorder; r != nil && !h.underTest() {
 		r.Run.Installed = append(r.Run.Installed, h.name)

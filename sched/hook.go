@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/calls"
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 )
 
@@ -55,12 +54,9 @@ type (
 		ObserveDraws    func(hook.DrawObserver)           // set by the world; called before Run
 		ObserveAccesses func(*World, hook.AccessObserver) // likewise
 
-		UseFormerNumbers func()                      // likewise; see generation.Numbers
-		WorkFrom         func(n uint64) (was uint64) // set by the world: Workload.From with 64 bits
+		WorkFrom func(n uint64) (was uint64) // set by the world: Workload.From with 64 bits
 
-		Generation generation.Generation // set before the run
-
-		Quirks bool // hosts may have quirks, if their generation has them; set before the run
+		Quirks bool // hosts may have quirks; set before the run
 
 		NoClauses bool // the observer needs no descriptions of faults
 

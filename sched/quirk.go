@@ -1,7 +1,6 @@
 package sched
 
 import (
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 )
 
@@ -32,8 +31,7 @@ func runtimeQuirk(p *Process, quirk int) uint64 {
 }
 
 func (w *World) hasQuirks() bool {
-	hooks := hook.In(&w.worldHooks)
-	return hooks.Quirks && hooks.Generation.Has(generation.Quirks)
+	return hook.In(&w.worldHooks).Quirks
 }
 
 // drawQuirk enables a quirk in half of the seeds. It does not use Stream.On, because it may be called

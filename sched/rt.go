@@ -49,7 +49,6 @@ type rtWorld struct {
 
 	checkMemory func() // called in kernel context while the heap and the stacks exceed maxObject
 
-	formerNumbers bool // draws and the order of maps are those that old saved failures need
 	bodyHasTimers bool // the test's body has set a timer
 }
 

@@ -1,10 +1,5 @@
 package sched
 
-import (
-	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/hook"
-)
-
 // A Waiter parks one goroutine until it is woken: what a system call waits with. The zero
 // value is ready. Its fields belong to the kernel.
 type Waiter struct {
@@ -56,9 +51,8 @@ func (wt *Waiter) Wait(why string) {
 			w.After(0, wt.Wake)
 		}
 		// One of those events may have killed this process, and woken the goroutine by closing its
-		// descriptors. It must park, so that the engine destroys it. In the saved failures of earlier
-		// releases it ran on, and their later steps depend on that.
-		if p.Dead() && hook.Of(w).Generation.Has(generation.PromptDeath) {
+		// descriptors. It must park, so that the engine destroys it.
+		if p.Dead() {
 			wt.woken = false
 		}
 		if !wt.woken {

@@ -85,7 +85,6 @@ func New(seed uint64) *World {
 	hook.Of(w).StallForReplies, hook.Of(w).Sending = w.stallForReplies, w.sending
 	hook.Of(w).Deadlocked = (*World).deadlocked
 	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
-	hook.Of(w).UseFormerNumbers = func() { w.rt.formerNumbers = true }
 	hook.Of(w).WorkFrom = rtWorkFrom
 	hook.Of(w).Throttle = (*World).throttle
 	hook.Of(w).Unpriced = func(w *World) bool { return w.rt.unpriced }

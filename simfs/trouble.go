@@ -3,8 +3,6 @@ package simfs
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -26,7 +24,7 @@ func (d *Disk) Disturb(f Faults) {
 // actsFull reports whether ENOSPC spares the calls that need no space. That of SetFaults does not: the
 // test has chosen those files, and on a copy-on-write file system any write may fail.
 func (d *Disk) actsFull() bool {
-	return d.trouble != nil && d.trouble.NoSpace > 0 && hook.Of(d.world).Generation.Has(generation.Allocations)
+	return d.trouble != nil && d.trouble.NoSpace > 0
 }
 
 // failing reports whether the disk is full, or SetFaults has made it worse than slow.

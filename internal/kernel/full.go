@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/simfs"
@@ -44,11 +43,7 @@ func (p *Process) firstNewBlock(f *file, c *Call) int64 {
 	}
 	end := start + int64(c.Arg[2])
 	boundary := (start/simfs.PageSize + 1) * simfs.PageSize
-	if !hook.Of(p.k.w).Generation.Has(generation.Allocations) {
-		boundary = max(boundary, (f.node.Size()+simfs.PageSize-1)/simfs.PageSize*simfs.PageSize)
-	} else {
-		boundary += hook.Of(p.fs).Backed(f.node, boundary, end-boundary)
-	}
+	boundary += hook.Of(p.fs).Backed(f.node, boundary, end-boundary)
 	if boundary >= end {
 		return 0
 	}

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/kernel/filecall"
@@ -57,7 +56,7 @@ func (p *Process) pointOf(c *Call) *point.Call {
 			call := p.k.newCall(op)
 			call.File = n
 			call.Straddles = p.firstNewBlock(f, c) != 0
-			call.Fits = hook.Of(p.k.w).Generation.Has(generation.Allocations) && !p.needsSpace(f, c, op)
+			call.Fits = !p.needsSpace(f, c, op)
 			call.FillsPage = op == point.Sync && hook.Of(p.fs).FillsPage(n)
 			return call
 		}
@@ -117,7 +116,7 @@ func (p *Process) pathPoint(c *Call, spec *callSpec, op point.Op) *point.Call {
 	}
 	call := p.k.newCall(op)
 	call.Path = a.Path
-	call.Fits = hook.Of(p.k.w).Generation.Has(generation.Allocations) && op != point.Sync && !p.addsEntry(&a, op)
+	call.Fits = op != point.Sync && !p.addsEntry(&a, op)
 	return call
 }
 

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
@@ -147,7 +146,7 @@ func (f *file) arrivals() (unit, unread int) {
 
 // missesReadiness reports whether a close overtakes a readiness that came just before it.
 func (pd *pollDesc) missesReadiness() bool {
-	if hooks := hook.Of(pd.k.w); !hooks.Generation.Has(generation.Quirks) || !hooks.Quirks {
+	if !hook.Of(pd.k.w).Quirks {
 		return pd.k.lazy
 	}
 	return pd.p.m.quirk(hook.LatePoller) != 0

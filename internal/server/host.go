@@ -8,7 +8,6 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
@@ -38,9 +37,7 @@ func BeforeBoot(h *dst.Host, f func()) {
 func Spare(h *dst.Host, prefix string) {
 	sched.Enter()
 	defer sched.Leave()
-	if hook.Of(sched.Current()).Generation.Has(generation.SparedFiles) { // older saved failures need their faults
-		hook.Of(h.Disk()).Spared = func(name string) bool { return strings.HasPrefix(name, prefix) }
-	}
+	hook.Of(h.Disk()).Spared = func(name string) bool { return strings.HasPrefix(name, prefix) }
 }
 
 // ExplainExits makes a failure quote the line that reason picks from the host's output, instead of

@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -39,11 +38,8 @@ var (
 	largeGrowth     = experiment{anyGrowth.name, often}
 )
 
-// inShare reports whether the seed belongs to a share. Earlier releases left nothing out, and their
-// saved failures need the same run.
-func (w *Checker) inShare(s share) bool {
-	return w.sw.Seed()%uint64(s) == 1 || !w.request.Generation.Has(generation.Numbers)
-}
+// inShare reports whether the seed belongs to a share.
+func (w *Checker) inShare(s share) bool { return w.sw.Seed()%uint64(s) == 1 }
 
 // isChosen is like inShare, but also honors a request for a thorough run.
 func (w *Checker) isChosen(s share) bool { return w.inShare(s) || w.isForced() }
@@ -92,7 +88,7 @@ func (w *Checker) awaitKnown() (forgo func(failure func() event.Failure) bool) {
 		last += smallRun
 	}
 	return func(failure func() event.Failure) bool {
-		if !w.request.Generation.Has(generation.Numbers) || w.request.Known == nil || w.sw.Steps() <= last {
+		if w.request.Known == nil || w.sw.Steps() <= last {
 			return false
 		}
 		f := failure()

@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/leaks"
@@ -66,7 +65,7 @@ func (r *repetitions) repeat(suspects []leaks.Class) bool {
 	endFaults()
 	r.calls += len(attempts)
 	// A cache that the faults let only a few calls reach would grow as steadily as a leak.
-	if r.engine != nil && mostlyFailed(attempts) && w.request.Generation.Has(generation.FurtherChecks) {
+	if r.engine != nil && mostlyFailed(attempts) {
 		attempts = append(attempts, r.runLoads()...)
 	}
 	return anySucceeded(attempts) || w.persist(r.workloads[0].load.Patience, func() bool {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -175,7 +174,7 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict, a point.Actio
 	case a.Kind == point.Fail:
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
 			verdict.Err = a.Err
-			verdict.Partial = w.request.Generation.Has(generation.PartialWrites)
+			verdict.Partial = true
 			if v.Call.Excludes(verdict.Err) {
 				w.Note("the scenario's call needed no new block, so ext4 would not fail it with ENOSPC")
 			}
