@@ -91,7 +91,7 @@ const (
 	Corruption                     // packets are corrupted and fail their checksum
 	SlowLinks                      // packets are delayed
 	NarrowLinks                    // a host's uplink is limited to between 50 kbit/s and 6.4 Mbit/s
-	Rebinds                        // a NAT drops its mappings; the same kind as Resets
+	Resets                         // a firewall, load balancer or NAT loses its state: one TCP connection is reset, or all mappings are dropped
 	NameTrouble                    // the DNS server fails, is slow, or does not respond
 	Crashes                        // a process is killed and restarted
 	PowerLosses                    // a machine loses power, and possibly unsynced data
@@ -121,17 +121,9 @@ const (
 	// [Host.ChangeAddr] does.
 	NewAddresses
 
-	// Resets is a firewall, load balancer or NAT losing its state: one TCP connection is reset, or
-	// a NAT drops all its mappings.
-	Resets = Rebinds
-
 	// DefaultKinds holds the kinds that a correct service survives, however often they occur. A
 	// process whose disk is full or failing may exit with an error or panic, and is restarted.
-	DefaultKinds = Survivable | BlackHoles | Restarts | Stalls | InterfaceOutages | Hangups | LateReplies
-
-	// Survivable is DefaultKinds without BlackHoles, Restarts, Stalls, InterfaceOutages, Hangups and
-	// LateReplies.
-	Survivable = LyingDisks - 1
+	DefaultKinds = (LyingDisks - 1) | BlackHoles | Restarts | Stalls | InterfaceOutages | Hangups | LateReplies
 )
 
 // String returns a list such as "partitions, crashes".

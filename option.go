@@ -33,10 +33,7 @@ type config struct {
 	antithesis bool // assertions are probes
 	noQuirks   bool
 
-	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
-
-	// Deprecated: These fields have never had an effect here. They stay because Option exposes them.
-	FormerNumbers, FormerChaos, Tidy bool
+	allowedLeaks []string // names of functions
 }
 
 // Seeds sets how many seeds run, from 1 on, when none are asked for by
@@ -275,12 +272,5 @@ func AllowLeak(function string) Option {
 	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
 		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
 	}
-	return func(c *config) { c.allowedLeaks = new(append(c.allowedFunctions(), function)) }
-}
-
-func (c *config) allowedFunctions() []string {
-	if c.allowedLeaks == nil {
-		return nil
-	}
-	return *c.allowedLeaks
+	return func(c *config) { c.allowedLeaks = append(c.allowedLeaks, function) }
 }

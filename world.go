@@ -100,7 +100,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	w.panics = panics.NewTracker(adapter{w}, how, &w.out, &a.rehearsals)
 	w.faults.scenarios = script.New(adapter{w}, w.net, how, &w.out)
 	w.checker = workload.New(adapter{w}, w.net, how, &w.out)
-	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.faults.scenarios, c.allowedFunctions(), limit
+	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.faults.scenarios, c.allowedLeaks, limit
 	w.checker.Collects = c.gc || how.Terms.Finalizers
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {

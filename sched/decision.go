@@ -40,8 +40,8 @@ const (
 	ChooseProbe     // what a Buggify or a Knob of the program does
 	ChooseFault     // a fault of the test's: whether it happens, and how
 	ChooseOperation // an operation of the test's workload
-	ChooseStall     // a goroutine is stalled; see [Plan.Stalls]
-	ChooseQuirk     // a host does what Linux or Go may do, instead of the tidiest thing; see [Plan.Quirks]
+	ChooseStall     // a goroutine is stalled
+	ChooseQuirk     // a host does what Linux or Go may do, instead of the tidiest thing
 	choices
 )
 
@@ -255,14 +255,12 @@ func (w *World) Missing() (list []Decision) {
 // A Plan says which random decisions a run makes as the seed says. All others are drawn as zero:
 // no fault, no delay.
 type Plan struct {
-	Kinds  [ChooseStall]bool // all decisions of these kinds are kept …
-	Stalls bool              // … and all stalls …
-	Quirks bool              // … and all quirks …
-	Keep   []Decision        // … and these
-	ByMark bool              // identify those by their marks, where they have one, instead of by their numbers
-	Salt   uint64            // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
-	Calm   [][2]uint64       // steps, half-open, in which the schedule is calm: see [World.Calm]
-	Drop   []Decision        // calm, though their kinds are kept; not part of the text
+	Kinds  [choices]bool // all decisions of these kinds are kept …
+	Keep   []Decision    // … and these
+	ByMark bool          // identify those by their marks, where they have one, instead of by their numbers
+	Salt   uint64        // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
+	Calm   [][2]uint64   // steps, half-open, in which the schedule is calm: see [World.Calm]
+	Drop   []Decision    // calm, though their kinds are kept; not part of the text
 
 	Deviations []Deviation // apply during the steps in Calm
 	Focus      Focus       // not part of the text
@@ -277,21 +275,10 @@ type Plan struct {
 const loadSubject Thing = "the millisecond at which the faults and the load end"
 
 // KeepsAll reports whether the plan keeps all decisions of a kind.
-func (p *Plan) KeepsAll(c Choice) bool { return *p.kind(c) }
+func (p *Plan) KeepsAll(c Choice) bool { return p.Kinds[c] }
 
 // KeepAll says whether the plan keeps all decisions of a kind, or only those in Keep.
-func (p *Plan) KeepAll(c Choice, all bool) { *p.kind(c) = all }
-
-// kind hides that Kinds cannot grow, since its length is part of the API.
-func (p *Plan) kind(c Choice) *bool {
-	switch c {
-	case ChooseStall:
-		return &p.Stalls
-	case ChooseQuirk:
-		return &p.Quirks
-	}
-	return &p.Kinds[c]
-}
+func (p *Plan) KeepAll(c Choice, all bool) { p.Kinds[c] = all }
 
 // keeps reports whether the plan keeps a decision, and under which number. A nil plan keeps all.
 func (p *Plan) keeps(d Decision) (nth uint64, ok bool) {

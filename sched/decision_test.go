@@ -61,7 +61,7 @@ func TestPlan(t *testing.T) {
 	if calm, made := run(&Plan{}); len(calm) != 0 || len(made) != 0 {
 		t.Errorf("a calm run lost %v and made %v", calm, made)
 	}
-	if all, _ := run(&Plan{Kinds: [ChooseStall]bool{ChooseLoss: true}}); !reflect.DeepEqual(all, lost) {
+	if all, _ := run(&Plan{Kinds: [choices]bool{ChooseLoss: true}}); !reflect.DeepEqual(all, lost) {
 		t.Errorf("lost %v, want %v", all, lost)
 	}
 	one := Decision{Choice: ChooseLoss, Key: Thing("a > b").Key(), Nth: uint64(lost[1])}

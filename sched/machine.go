@@ -30,11 +30,6 @@ type Machine struct {
 
 	// Owner is for whoever declared the machine.
 	Owner any
-
-	// Process is kept for the caller; the simulator does not use it.
-	//
-	// Deprecated: Use [Process.Kernel].
-	Process any
 }
 
 // NewMachine declares a machine, in kernel context. It panics if the world has one

@@ -195,7 +195,7 @@ func (w *World) decideStall(point stallPoint) bool {
 	}
 	s.budget.advance(w.rt.now, len(s.active) > 0)
 	var length stallLength
-	if ds != nil && ds.plan != nil && !ds.plan.Stalls {
+	if ds != nil && ds.plan != nil && !ds.plan.KeepsAll(ChooseStall) {
 		length.most = int64(ds.plan.kept[Decision{Choice: ChooseStall, Key: key, Nth: nth}].Delay)
 	} else if late.party != nil {
 		length = w.drawLateness(at, late)

@@ -26,11 +26,6 @@ const lastTime = 3 << 61
 // Its fields are used before Run, or by whoever holds the token, in kernel context. The
 // exceptions are what the watchdog looks at from outside: see there.
 type World struct {
-	// OnSpin is never called: a goroutine that spins is not interrupted in real time.
-	//
-	// Deprecated: Run returns a [*SpinError] instead.
-	OnSpin func(host string, stack string)
-
 	seed     uint64
 	rt       *rtWorld // what package runtime works with
 	queue    eventQueue

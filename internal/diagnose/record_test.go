@@ -64,7 +64,7 @@ func describe(r trial.Request) string {
 	}
 	c := r.Change
 	return fmt.Sprintf("keep %d %x %v, schedule %v %d %d, omit %d %d, postpone %d %v, events %t",
-		len(r.Plan.Keep), kept, r.Plan.Kinds, r.Plan.Calm, len(r.Plan.Deviations), r.Plan.Salt, c.Omit, c.OmitFrom, c.Postpone, c.By, r.Events)
+		len(r.Plan.Keep), kept, r.Plan.Kinds[:sched.ChooseStall], r.Plan.Calm, len(r.Plan.Deviations), r.Plan.Salt, c.Omit, c.OmitFrom, c.Postpone, c.By, r.Events)
 }
 
 // explanation returns the headline and all evidence of a diagnosis, as a terminal shows them.

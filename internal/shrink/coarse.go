@@ -14,8 +14,8 @@ import (
 // not fail by a later one.
 func (s *Search) listFaults() {
 	s.plan = Only(s.plan, sched.ChooseFault, Of(sched.ChooseFault, s.made))
-	for c := range s.plan.Kinds {
-		s.plan.Kinds[c] = s.plan.Kinds[c] && len(Of(sched.Choice(c), s.made)) > 0
+	for c := range sched.ChooseStall {
+		s.plan.Kinds[c] = s.plan.Kinds[c] && len(Of(c, s.made)) > 0
 	}
 }
 

@@ -293,5 +293,5 @@ func visitShift(n int) int {
 
 // NeedsSchedule reports whether a minimized plan depends on the order or the stalls of goroutines.
 func NeedsSchedule(p *sched.Plan) bool {
-	return !slices.Equal(p.Calm, DefaultSchedule()) || len(p.Deviations) > 0 || p.Stalls || len(Of(sched.ChooseStall, p.Keep)) > 0
+	return !slices.Equal(p.Calm, DefaultSchedule()) || len(p.Deviations) > 0 || p.KeepsAll(sched.ChooseStall) || len(Of(sched.ChooseStall, p.Keep)) > 0
 }

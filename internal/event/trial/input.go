@@ -79,7 +79,7 @@ func planKey(p *sched.Plan) uint64 {
 	const factor = 31
 	hooks := *hook.Of(p)
 	hooks.Script = nil // it would print as an address
-	key := maphash.String(keySeed, fmt.Sprintf("%v %t %t %d %v %v", p.Kinds, p.Stalls, p.Quirks, p.Salt, p.Calm, hooks))
+	key := maphash.String(keySeed, fmt.Sprintf("%v %d %v %v", p.Kinds, p.Salt, p.Calm, hooks))
 	key = key*factor + maphash.String(keySeed, ScriptOf(p).String())
 	for _, list := range [][]sched.Decision{p.Keep, p.Drop} {
 		key *= factor

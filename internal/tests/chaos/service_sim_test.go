@@ -82,7 +82,7 @@ func TestRestartsGrantTheGracePeriod(t *testing.T) {
 }
 
 func TestConfigurationsWithoutRestarts(t *testing.T) {
-	for _, c := range []dst.Chaos{{Down: -1}, {Kinds: dst.Survivable &^ (dst.Crashes | dst.PowerLosses | dst.RestartStorm)}, {Kinds: dst.Stalls}} {
+	for _, c := range []dst.Chaos{{Down: -1}, {Kinds: (dst.LyingDisks - 1) &^ (dst.Crashes | dst.PowerLosses | dst.RestartStorm)}, {Kinds: dst.Stalls}} {
 		dst.Run(t, func(w *dst.World) {
 			var down atomic.Bool
 			w.Host("server", serve(echo)).OnDown(func() { down.Store(true) })
