@@ -1,11 +1,11 @@
 package dst
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/dstkit/dst/internal/fault/chaos"
-	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // Chaos selects and limits the faults that [World.Chaos] injects. The zero value injects
@@ -130,10 +130,9 @@ const (
 func (k Kinds) String() string { return chaos.Kinds(k).String() }
 
 // Faults controls the fault injection that [World.Chaos] started.
-type Faults struct {
-	w      *World
-	engine *chaos.Engine // nil if a paste has replaced it
-}
+type Faults world.Faults
+
+func (f *Faults) impl() *world.Faults { return (*world.Faults)(f) }
 
 // Chaos starts injecting random faults and returns at once, so that the test can run its workload.
 // After c.Until, everything is healed as by [World.HealAll]; [Faults.Wait] blocks until then.
@@ -149,73 +148,43 @@ type Faults struct {
 // Chaos must be called from the test's body. It panics if there is no target host, if c is
 // invalid, or if an earlier call is still injecting faults.
 func (w *World) Chaos(c Chaos) *Faults {
-	w.in()
-	if h := hostOf(sched.CurrentProcess()); h != nil {
-		panic(fmt.Sprintf("dst: Chaos was called by host %q; call it from the test's body, which faults cannot kill", h.name))
+	config := chaos.Config{
+		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients,
+		Down: c.Down, CountZones: c.CountZones, Split: c.Split, Ready: c.Ready, Degraded: c.Degraded,
+		Until: c.Until, MaxFaults: c.MaxFaults, Kinds: chaos.Kinds(c.Kinds), LostDisks: c.LostDisks,
 	}
-	if w.faults.paste.replacesChaos() {
-		return &Faults{w: w}
+	for _, e := range c.SQLErrors {
+		config.SQLErrors = append(config.SQLErrors, point.SQLError(e))
 	}
-	engine := w.faults.newChaos(c)
-	go engine.Run()
-	return &Faults{w: w, engine: engine}
+	return (*Faults)(w.impl().Chaos(config))
 }
 
 // Wait blocks until fault injection has ended, and all hosts have come back and stayed up. A server
 // has come back when it listens again. A program then has to stay up for 10 seconds, and a function
 // that was restarted for one. A host that is not back after five minutes fails the seed. Wait does not
 // wait for hosts that the test or Degraded keeps down, or for those that fail without them.
-func (f *Faults) Wait() {
-	f.w.in()
-	if f.engine == nil {
-		f.w.faults.paste.last.Wait()
-		return
-	}
-	f.engine.Wait()
-	f.w.awaitRecovery()
-}
+func (f *Faults) Wait() { f.impl().Wait() }
 
 // Stop ends fault injection early, as if Until had passed, and then blocks like [Faults.Wait].
-func (f *Faults) Stop() {
-	f.w.in()
-	if f.engine == nil {
-		f.Wait()
-		return
-	}
-	f.engine.Stop()
-	f.w.awaitRecovery()
-}
+func (f *Faults) Stop() { f.impl().Stop() }
 
 // Count returns how many faults of the given kinds have been injected so far. [Stalls] do not count.
 // [Crashes] and [PowerLosses] count each time that a host went down in that way, also as a part of
 // [RestartStorm], [AllAtOnce] or Degraded.
-func (f *Faults) Count(k Kinds) (n int) {
-	f.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	if f.engine == nil {
-		return 0
-	}
-	return f.engine.Count(chaos.Kinds(k))
-}
+func (f *Faults) Count(k Kinds) int { return f.impl().Count(chaos.Kinds(k)) }
 
 // Excuses reports whether the disk of h was full or failing since h last booted, or has rotted. Use it
 // to ignore expected errors. The process may also exit with an error or call panic without failing the
 // seed, but only within 30 seconds of a full or failing disk.
-func (f *Faults) Excuses(h *Host) bool {
-	f.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	return h.badDisk() || h.current.HadBadDisk()
-}
+func (f *Faults) Excuses(h *Host) bool { return f.impl().Excuses(h.impl()) }
 
 // Broken returns the hosts that Degraded left broken.
-func (f *Faults) Broken() []string {
-	f.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	if f.engine == nil {
-		return nil
-	}
-	return f.engine.Broken()
-}
+func (f *Faults) Broken() []string { return f.impl().Broken() }
+
+// HealAll mends everything that is broken: the network ([simnet.Network.Heal]:
+// partitions, cuts, held packets, interfaces that are down or flap, rules, the name
+// server), hosts that are paused, and hosts that are down, which are restarted. A host whose main
+// returned nil, or that exited with status 0, by itself is not down but done, and
+// stays so, as does one that exited under [RestartNever]. Links, clocks and disks stay as they are, but for what [World.Chaos] did to them:
+// its faults end, and new ones may come until it is over.
+func (w *World) HealAll() { w.impl().HealAll() }

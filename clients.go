@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/check/workload"
-	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // A Workload configures the clients of [Host.Clients]. All durations are virtual time.
@@ -42,6 +42,46 @@ type Workload struct {
 	FixedMix bool
 }
 
+// Checks is a set of ready-made checks, for [Workload.Checks]:
+//
+//	dst.AllChecks                  // what every service owes its users
+//	dst.AllChecks &^ dst.Deadlines // for a client that takes no context
+//
+// The checks that wait do so for [Workload.Patience]. Time does not count while TCP has yet to give
+// up on a broken connection, which can take a quarter of an hour.
+type Checks uint32
+
+const (
+	// Returns checks that every operation has returned after the faults.
+	Returns = Checks(workload.Returns)
+
+	// Deadlines checks that every operation returns within 5 seconds of its context's deadline. Time
+	// does not count while a host on which it runs is paused, or while Chaos affects that host's disk.
+	// An operation may also wait for the open function of [Embed], for [Workload.Patience].
+	Deadlines = Checks(workload.Deadlines)
+
+	// Recovers checks that the service is as good after the faults as without them. Each operation must
+	// succeed again for each client, and under concurrent load no error may last that a fault-free run
+	// does not have. Some seeds check that with only one or two operations: see [Workload.FixedMix].
+	Recovers = Checks(workload.Recovers)
+
+	// NoLeaks checks, when the body has returned, that no host leaks goroutines, connections or files.
+	// If a host holds more than before the faults, the check repeats the workload and the faults: a pool
+	// levels off, and a leak keeps growing. What nothing can wake or close any more is a leak at once.
+	// [AllowLeak] exempts a function. Hosts of [Command] and ready-made servers are not checked. For
+	// [Executable], only descriptors are.
+	NoLeaks = Checks(workload.NoLeaks)
+
+	// Stops checks that each stop of a host ends it within its [Host.StopTimeout], without an error or a
+	// nonzero status, and without cutting a request that http.Server.Shutdown waits for. That applies to the
+	// stops of Chaos and of the test, unless a fault excuses them: see [RestartOnFailure]. Last, it stops the
+	// hosts itself, in the reverse order of their declaration. Hosts of [Command] and ready-made servers are left out.
+	Stops = Checks(workload.Stops)
+
+	// AllChecks holds all of the checks above.
+	AllChecks = Returns | Deadlines | Recovers | NoLeaks | Stops
+)
+
 // An Op is an operation that the clients of [Host.Clients] choose from.
 type Op struct {
 	Name   string // identifies the operation in reports
@@ -69,7 +109,7 @@ func (l Workload) config() (workload.Config, error) {
 	if l.Checks&^AllChecks != 0 {
 		return workload.Config{}, fmt.Errorf("expected Checks such as dst.AllChecks &^ dst.Stops, found %#x", l.Checks)
 	}
-	const forever = longestWait / 4 // sums of these do not overflow
+	const forever = world.LongestWait / 4 // sums of these do not overflow
 	return workload.Config{
 		Clients:  cmp.Or(l.Clients, 3),
 		Until:    min(cmp.Or(l.Until, 30*time.Second), forever),
@@ -102,10 +142,9 @@ func checkOps(ops []Op) error {
 }
 
 // Clients controls the workload that [Host.Clients] started.
-type Clients struct {
-	w     *World
-	state *workload.Clients
-}
+type Clients world.Clients
+
+func (c *Clients) impl() *world.Clients { return (*world.Clients)(c) }
 
 // Clients starts concurrent clients on the host and returns at once; [Clients.Wait] blocks until
 // they finish. Each client runs one operation at a time, chosen at random by weight. When a seed
@@ -119,55 +158,26 @@ type Clients struct {
 // Operations fail while the host is down, and resume when it boots. Clients must be called from the
 // test's body. It panics if the host is down, or if load or ops are invalid.
 func (h *Host) Clients(load Workload, ops ...Op) *Clients {
-	h.w.in()
-	c := h.newClients(newOrigin(), h.prepareGenerated(load, ops), ops)
-	c.Start()
-	return &Clients{h.w, c}
-}
-
-func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clients {
-	sched.Enter()
-	defer sched.Leave()
-	if caller := hostOf(sched.CurrentProcess()); caller != nil {
-		panic(fmt.Sprintf("dst: Clients was called by host %q; call it from the test's body", caller.name))
-	}
-	h.mustRun("Clients")
 	config, err := load.config()
 	if err := cmp.Or(err, checkOps(ops)); err != nil {
 		panic("dst: Clients: " + err.Error())
 	}
-	if load.Checks&NoLeaks != 0 && h.w.faults.chaos.Running() {
-		panic("dst: Clients: NoLeaks compares with a state before the faults, but Chaos is running; call Clients before World.Chaos, or use Checks: dst.AllChecks &^ dst.NoLeaks")
-	}
 	var operations []workload.Op
 	for _, op := range ops {
 		do := func(ctx context.Context, c workload.Call) error { return op.Do(ctx, Call(c)) }
-		operations = append(operations, workload.Op{Name: op.Name, Weight: cmp.Or(op.Weight, 1), Do: do, HasDeadline: h.w.deadlineOf(op)})
+		operations = append(operations, workload.Op{Name: op.Name, Weight: cmp.Or(op.Weight, 1), Do: do})
 	}
-	c := h.w.checker.Add(chaosHost{h.m, h}, origin.caller, config, operations)
-	// A process's first goroutine gets special random numbers, so it must not be an operation.
-	origin.method = "Clients"
-	h.do(origin, func() {})
-	return c
+	return (*Clients)(h.impl().Clients(config, operations))
 }
 
 // Wait blocks until all clients have finished. If no operation succeeded, the seed ends as with
 // [World.Fatalf]; after [World.Chaos], Wait first retries them for [Workload.Patience]. With
 // [Workload.Checks], Wait also blocks like [Faults.Wait], and makes the checks [Returns] and [Recovers].
-func (c *Clients) Wait() {
-	c.w.in()
-	c.state.Wait()
-}
+func (c *Clients) Wait() { c.impl().Wait() }
 
 // Stop ends the workload early, as if Until had passed, and then blocks like [Clients.Wait].
-func (c *Clients) Stop() {
-	c.w.in()
-	c.state.Stop()
-}
+func (c *Clients) Stop() { c.impl().Stop() }
 
 // Succeeded returns how often the named operation has returned nil so far, including the calls that
 // [Workload.Checks] makes. It panics if the workload has no such operation.
-func (c *Clients) Succeeded(name string) int {
-	c.w.in()
-	return c.state.Succeeded(name)
-}
+func (c *Clients) Succeeded(name string) int { return c.impl().Succeeded(name) }

@@ -1,56 +1,18 @@
 package dst
 
 import (
-	"fmt"
-	"net/netip"
-	"strings"
-	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/base/secret"
-	"github.com/dstkit/dst/internal/check/life"
-	"github.com/dstkit/dst/internal/event/record"
-	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/sched"
-	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/simtime"
 )
 
 // A Host is one simulated machine: an address, a clock, a disk, and one process
 // that runs a main function in goroutines of its own. Its methods are called
 // from any goroutine of the world, also from those of the host itself.
-type Host struct {
-	first    *simfs.Snapshot // the disk when main first began, if a mutation needs it
-	w        *World
-	name     string
-	main     func() error // nil: nothing runs there but what Do and Go start
-	opener   uintptr      // the code of the open function of Embed, or 0
-	env      map[string]string
-	args     []string
-	moreArgs []string // see hook.Node
-	input    []byte   // of the process's standard input
-	maxFiles uint64   // 0: the default
+type Host world.Host
 
-	m       *machine
-	service *life.Service
-	current *boot // the running process, or else the last one
-	onDown  func()
-
-	lastExit hook.Exit
-	zone     string
-
-	ranTask, ranMain bool           // see keepGivenFiles
-	diskGuard        hook.DiskGuard // or nil
-
-	hostHooks
-	server      hook.Server
-	stopTimeout time.Duration // 0: the default
-	ranGo       bool          // a process has run code of the test binary
-
-	disk *record.Host // nil unless events were requested
-	due  *injection   // a kill that Chaos has announced
-}
+func (h *Host) impl() *world.Host { return (*world.Host)(h) }
 
 // Host declares a host that runs main, and boots it; or returns the host of that
 // name, declaring an empty one if there is none. A nil main is the same as none.
@@ -67,141 +29,21 @@ type Host struct {
 // "dns" is taken by the network's name server ([simnet.NameServer]). Host panics if the name is
 // invalid, or if the host has a main already.
 func (w *World) Host(name string, main ...func() error) *Host {
-	w.in()
-	if len(main) > 1 {
-		panic(fmt.Sprintf("dst: Host(%q) was given %d mains, want one at most", name, len(main)))
-	}
-	h, self := w.host(name, main)
-	if self { // it has booted its own host anew
-		sched.Exit()
-	}
-	return h
-}
-
-func (w *World) host(name string, main []func() error) (h *Host, self bool) {
-	sched.Enter()
-	defer sched.Leave()
-	if stack := w.net.Lookup(name); stack != nil {
-		h = w.hosts[stack.ID()-1]
-	}
-	program := len(main) == 1 && main[0] != nil
-	switch {
-	case h == nil:
-		h = w.declare(name)
-		w.faults.spare(h.m.Disk())
-		if program {
-			h.main = main[0]
-		}
-		h.boot()
-	case program && h.main != nil:
-		panic(fmt.Sprintf("dst: host %q is declared twice, both times with a main; to run another program there, use w.Host(%q).Boot(main)", name, name))
-	case program:
-		self = h.reboot(main[0])
-	}
-	return h, self
-}
-
-// declare makes a host that has not booted.
-func (w *World) declare(name string) *Host {
-	if err := checkName(name); err != "" {
-		panic("dst: Host: " + err)
-	}
-	h := &Host{w: w, name: name, server: hook.Server{StopSignal: syscall.SIGTERM}}
-	*hook.In(&h.hostHooks) = provided{h}
-	h.m = w.sys.machine(h)
-	h.service = w.supervisor.Add(name, h.m)
-	h.m.Disk().Preset("etc", installRoots)
-	w.hosts = append(w.hosts, h)
-	w.faults.hosts = append(w.faults.hosts, chaosHost{h.m, h})
-	if w.recorder != nil {
-		h.disk = w.recorder.Host(name, h.m.Disk())
-	}
-	if w.spread != (simtime.Spread{}) {
-		h.m.Clock().Set(w.spread)
-	}
-	return h
-}
-
-// checkName returns why name is not a valid host name, or "".
-func checkName(name string) string {
-	if !strings.Contains(name, ".") {
-		return checkLabel(name)
-	}
-	// Faults and World.Host compare names exactly, so each domain name has one spelling.
-	if canonical := strings.ToLower(strings.TrimSuffix(name, ".")); canonical != name && canonical != "" {
-		return fmt.Sprintf("expected a domain name in lower case without a final dot, such as %q, found %q", canonical, name)
-	}
-	for label := range strings.SplitSeq(name, ".") {
-		if label == "" {
-			return fmt.Sprintf("the name %q has an empty label; remove the extra dot", name)
-		}
-		if err := checkLabel(label); err != "" {
-			return fmt.Sprintf("in %q, %s", name, err)
-		}
-	}
-	return ""
-}
-
-// checkLabel is checkName for a name without dots.
-func checkLabel(name string) string {
-	const rules = "; a name is letters, digits and hyphens, at most 63, and begins and ends with a letter or digit"
-	if name == "" {
-		return "a host needs a name" + rules
-	}
-	if len(name) > 63 {
-		return fmt.Sprintf("the name %q has %d characters", name, len(name)) + rules
-	}
-	for i, c := range name {
-		switch {
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9':
-		case c == '-' && i > 0 && i < len(name)-1:
-		default:
-			return fmt.Sprintf("the name %q has %q at %d", name, c, i) + rules
-		}
-	}
-	return "" // the network refuses those that look like addresses
+	return (*Host)(w.impl().Host(name, main...))
 }
 
 // Name returns the host's name.
-func (h *Host) Name() string { return h.name }
-
-// Addr returns the host's IPv4 address.
-func (h *Host) Addr() netip.Addr { return h.m.Stack().Addr() }
+func (h *Host) Name() string { return h.impl().Name() }
 
 // Clock returns the host's clock, to read it or set it wrong.
-func (h *Host) Clock() *simtime.Clock {
-	h.w.in()
-	return h.m.Clock()
-}
-
-// Disk returns the host's disk, which outlives its processes.
-func (h *Host) Disk() *simfs.Disk {
-	h.w.in()
-	return h.m.Disk()
-}
+func (h *Host) Clock() *simtime.Clock { return h.impl().Clock() }
 
 // Env sets variables ("KEY=value") of the environment that the host's process starts with:
 // the one that has not begun yet, and those after it. Without that it is empty, except that a
 // program of [Main] has a PATH. It panics
 // if a variable has no "=".
 func (h *Host) Env(vars ...string) *Host {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	for _, v := range vars {
-		key, value, ok := strings.Cut(v, "=")
-		if !ok || key == "" {
-			panic(fmt.Sprintf("dst: Env of host %q: %q is not KEY=value", h.name, v))
-		}
-		if h.env == nil {
-			h.env = map[string]string{}
-		}
-		h.env[key] = value
-		secret.AddVariables(v)
-		if p := h.m.Process(); p != nil {
-			p.Env()[key] = value
-		}
-	}
+	h.impl().Env(vars...)
 	return h
 }
 
@@ -209,76 +51,14 @@ func (h *Host) Env(vars ...string) *Host {
 // the one that has not begun yet, and those after it. By default there is the host's name
 // only. They are the process's os.Args, which package flag parses.
 func (h *Host) Args(args ...string) *Host {
-	h.w.in()
-	if len(args) > 0 && strings.HasPrefix(args[0], "-") {
-		panic(fmt.Sprintf("dst: Args of host %q: expected the program's name first, as in os.Args, found a flag; put a name before it", h.name))
-	}
-	sched.Enter()
-	defer sched.Leave()
-	h.args = append([]string{}, args...)
-	secret.AddArguments(args[min(1, len(args)):]...)
-	if p := h.m.Process(); p != nil && len(args) > 0 && (h.current.pkg == nil || len(h.current.pkg.args) == 0) {
-		p.SetArgs(h.args)
-	}
+	h.impl().Args(args...)
 	return h
-}
-
-// Running tells whether the host has a process: it was booted and has not
-// ended. A paused host is running.
-//
-// In a loop that calls [Host.Do] while the host is running, the last function may come too late for
-// a process that ends successfully. That does not fail the seed.
-func (h *Host) Running() bool {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	h.current.Polled()
-	return h.m.Process() != nil
-}
-
-// Paused reports whether the host's process stands still, by [Host.Pause] or by a fault of
-// [World.Chaos]. It may hold locks then, for which a test would wait.
-func (h *Host) Paused() bool {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	return h.m.Paused()
-}
-
-// OnDown has f called whenever the host's process has ended, however that came, and before
-// anything else happens. It is for what a test knows of the process, such as a pointer that
-// is nil while it is down. F runs in the simulator: it may use atomics, but must neither lock nor
-// wait. It replaces the one before.
-func (h *Host) OnDown(f func()) *Host {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	h.onDown = f
-	return h
-}
-
-// Err returns what the host's last process ended with: nil while one runs, and
-// if it ended with status 0 or was ended by the test; what main returned; or an
-// [*ExitError]. Calling Err while the host is down makes the test responsible for its exit status,
-// or for its failed stop, which then does not fail the seed.
-func (h *Host) Err() error {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	h.current.Examined()
-	return h.current.err()
 }
 
 // Stdin sets what the host's process reads from its standard input, now if it runs,
 // and whenever it boots again. After that, and by default, it is at its end.
 func (h *Host) Stdin(text string) *Host {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	h.input = []byte(text)
-	if p := h.m.Process(); p != nil {
-		p.SetInput(h.input)
-	}
+	h.impl().Stdin(text)
 	return h
 }
 
@@ -287,18 +67,58 @@ func (h *Host) Stdin(text string) *Host {
 // included; by default 4096. One more fails with EMFILE, "too many open files". It
 // panics if n is not from 1 to 65536.
 func (h *Host) MaxFiles(n int) *Host {
-	if n <= 0 || n > 1<<16 { // what the kernel can number
-		panic(fmt.Sprintf("dst: MaxFiles of host %q: %d, must be from 1 to 65536", h.name, n))
-	}
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	h.maxFiles = uint64(n)
-	if p := h.m.Process(); p != nil {
-		p.SetDescriptorLimit(h.maxFiles)
-	}
+	h.impl().MaxFiles(n)
 	return h
 }
+
+// Do runs f as a goroutine of the host and waits until it has returned, or has
+// ended in another way: by runtime.Goexit (and so t.FailNow), or with the host's
+// process. A panic of f is one of the host's process. Do panics if the host is
+// down.
+//
+// The seed fails if the process ends by itself before f starts, as when an init function calls
+// log.Fatal, or exits with a nonzero status while f runs. A test that expects this calls
+// [Host.Err] before the host boots again. An end caused by the test or by [World.Chaos] is
+// not a failure, and neither is an exit of the host's main that a fault of Chaos excuses.
+func (h *Host) Do(f func()) { h.impl().Do(f) }
+
+// Go runs f as a goroutine of the host. It panics if the host is down.
+// As with [Host.Do], the seed fails if the process ends by itself before f starts, or if f
+// exits with a nonzero status.
+func (h *Host) Go(f func()) { h.impl().Go(f) }
+
+// Running tells whether the host has a process: it was booted and has not
+// ended. A paused host is running.
+//
+// In a loop that calls [Host.Do] while the host is running, the last function may come too late for
+// a process that ends successfully. That does not fail the seed.
+func (h *Host) Running() bool { return h.impl().Running() }
+
+// Paused reports whether the host's process stands still, by [Host.Pause] or by a fault of
+// [World.Chaos]. It may hold locks then, for which a test would wait.
+func (h *Host) Paused() bool { return h.impl().Paused() }
+
+// OnDown has f called whenever the host's process has ended, however that came, and before
+// anything else happens. It is for what a test knows of the process, such as a pointer that
+// is nil while it is down. F runs in the simulator: it may use atomics, but must neither lock nor
+// wait. It replaces the one before.
+func (h *Host) OnDown(f func()) *Host {
+	h.impl().OnDown(f)
+	return h
+}
+
+// Err returns what the host's last process ended with: nil while one runs, and
+// if it ended with status 0 or was ended by the test; what main returned; or an
+// [*ExitError]. Calling Err while the host is down makes the test responsible for its exit status,
+// or for its failed stop, which then does not fail the seed.
+func (h *Host) Err() error { return h.impl().Err() }
+
+// An ExitError tells that a host's process exited with a status other than 0, by
+// os.Exit or log.Fatal, or that a signal ended it. It has these fields:
+//
+//	Code   int            // as a shell shows it: 128 and the signal's number, if it was one
+//	Signal syscall.Signal // that ended it, or 0
+type ExitError = world.ExitError
 
 // A Line is a line that a process of a host wrote to its standard output or
 // error.
@@ -313,36 +133,8 @@ type Line struct {
 // unless the process has ended or the line is longer than 64 KiB, when it comes in
 // pieces. Of a world's log, of which this is a part, about a megabyte is kept.
 func (h *Host) Output() (list []Line) {
-	h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	h.w.out.Journal.Written(h.name, func(l journal.Line, text string) {
-		list = append(list, Line{At: time.Duration(l.At - sched.Epoch), FD: l.FD, Text: text})
-	})
+	for _, l := range h.impl().Output() {
+		list = append(list, Line(l))
+	}
 	return list
-}
-
-// An ExitError tells that a host's process exited with a status other than 0, by
-// os.Exit or log.Fatal, or that a signal ended it.
-type ExitError struct {
-	Code   int            // as a shell shows it: 128 and the signal's number, if it was one
-	Signal syscall.Signal // that ended it, or 0
-}
-
-func (e *ExitError) Error() string { return life.Status(e.Code, e.Signal) }
-
-// label is the host's name in the log; "" for the test itself, which is no host.
-func (h *Host) label() string {
-	if h == nil {
-		return ""
-	}
-	return h.name
-}
-
-// subject names h, or the test itself if h is nil, at the start of a failure.
-func (h *Host) subject() string {
-	if h == nil {
-		return "the test"
-	}
-	return "host " + h.name
 }

@@ -3,7 +3,6 @@ package dst
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"time"
@@ -14,26 +13,23 @@ import (
 	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
 // An Option changes how [Run] runs.
-type Option func(*config)
+type Option func(*world.Config)
 
 // DefaultSeeds is how many seeds a test runs when neither it nor the person
 // who runs it says otherwise: few, so that everyday tests stay fast.
 const DefaultSeeds = 5
 
-type config struct {
-	harness.Options
-	limit      time.Duration // of virtual time, or 0 for sched.DefaultLimit
-	resources  limit.Set
-	panic      bool // that hosts do is no failure
-	gc         bool // is what hosts can see
-	antithesis bool // assertions are probes
-	noQuirks   bool
-
-	allowedLeaks []string // names of functions
+func configOf(opts []Option) world.Config {
+	c := world.Config{Options: harness.Options{Seeds: DefaultSeeds}}
+	for _, opt := range opts {
+		opt(&c)
+	}
+	return c
 }
 
 // Seeds sets how many seeds run, from 1 on, when none are asked for by
@@ -42,7 +38,7 @@ func Seeds(n int) Option {
 	if n <= 0 {
 		panic(fmt.Sprintf("dst: Seeds(%d): want at least 1", n))
 	}
-	return func(c *config) { c.Seeds = uint64(n) }
+	return func(c *world.Config) { c.Seeds = uint64(n) }
 }
 
 // Limit sets the virtual time after which a run is stopped and its seed fails:
@@ -51,7 +47,7 @@ func Limit(d time.Duration) Option {
 	if d <= 0 {
 		panic(fmt.Sprintf("dst: Limit(%v): want a positive duration", d))
 	}
-	return func(c *config) { c.limit = d }
+	return func(c *world.Config) { c.Limit = d }
 }
 
 // AllowCgo lets hosts call C. Without it such a call ends the run as an escape, since
@@ -60,19 +56,19 @@ func Limit(d time.Duration) Option {
 //
 // Files that C uses are real, and are shared by all hosts and seeds. On amd64, the test gets a
 // notice if C uses one. Run such a program with [Executable], which simulates its C code too.
-func AllowCgo() Option { return func(c *config) { c.Cgo = true } }
+func AllowCgo() Option { return func(c *world.Config) { c.Cgo = true } }
 
 // AllowPanics lets hosts panic: a process that does ends with status 2, and the seed
 // goes on. That is for programs that are meant to crash, such as one that runs itself
 // as a child and looks at how it ends. Without it such an end fails the seed as well,
 // also that of a program given to [World.Program], since nothing else may tell that
 // it went wrong. It also allows the panics that a server or a middleware recovers from.
-func AllowPanics() Option { return func(c *config) { c.panic = true } }
+func AllowPanics() Option { return func(c *world.Config) { c.AllowPanics = true } }
 
 // AllowMissed lets a sweep pass although, in all of its seeds, a Sometimes or Reached of package probe
 // was false, an operation of [Host.Clients] failed, an oracle was not checked, or [World.Chaos] injected
 // no fault. That is for tests of a part, such as those without faults.
-func AllowMissed() Option { return func(c *config) { c.Missed = true } }
+func AllowMissed() Option { return func(c *world.Config) { c.Missed = true } }
 
 // CollectGarbage lets hosts see garbage collections, at points that follow from the
 // seed: a process sees one when it calls [runtime.GC] or [debug.FreeOSMemory], and at
@@ -85,13 +81,13 @@ func AllowMissed() Option { return func(c *config) { c.Missed = true } }
 // Without it, a host's finalizers and cleanups never run, its weak pointers stay, and
 // its pools keep their items. Either way, when the machine collects garbage changes
 // nothing.
-func CollectGarbage() Option { return func(c *config) { c.gc = true } }
+func CollectGarbage() Option { return func(c *world.Config) { c.CollectGarbage = true } }
 
 // Twice runs each seed twice and compares the runs step by step, as -dst.check
 // and DST_CHECK=1 do for all tests. A seed whose runs differ fails, with the
 // first step at which they part: something in the program does not follow from
 // the seed. Body is called twice for each seed then.
-func Twice() Option { return func(c *config) { c.Twice = true } }
+func Twice() Option { return func(c *world.Config) { c.Twice = true } }
 
 // Schedule has all seeds choose who runs next in the way of that name, rather than each in
 // one that it draws: see docs/schedules.md for what there is. -dst.schedule=NAME and
@@ -100,7 +96,7 @@ func Schedule(name string) Option {
 	if err := sched.CheckStrategy(name); err != nil {
 		panic("dst: Schedule: " + err.Error())
 	}
-	return func(c *config) { c.Schedule = name }
+	return func(c *world.Config) { c.Schedule = name }
 }
 
 // ExpectFailure makes a test pass only if it finds a failure that matches the regular expression
@@ -125,7 +121,7 @@ func ExpectFailure(pattern string) Option {
 	if err != nil {
 		panic(fmt.Sprintf("dst: ExpectFailure(%q): %v; use regexp.QuoteMeta to match literal text", pattern, err))
 	}
-	return func(c *config) { c.Expect = re }
+	return func(c *world.Config) { c.Expect = re }
 }
 
 // KnownFailure sets aside the failures that match the regular expression pattern, so that a
@@ -145,7 +141,7 @@ func KnownFailure(pattern string) Option {
 	if err != nil {
 		panic(fmt.Sprintf("dst: KnownFailure(%q): %v", pattern, err))
 	}
-	return func(c *config) { c.Known = c.Known.With(re) }
+	return func(c *world.Config) { c.Known = c.Known.With(re) }
 }
 
 // Avoid leaves out the faults that a known bug requires, so that it does not hide other bugs, even
@@ -167,7 +163,7 @@ func Avoid(faults string) Option {
 	if err != nil {
 		panic("dst: Avoid: " + err.Error())
 	}
-	return func(c *config) { c.Mode = c.Avoiding(list) }
+	return func(c *world.Config) { c.Mode = c.Avoiding(list) }
 }
 
 // Replay makes a test run one minimized failure, so that a bug can be filed as a single test. The
@@ -189,7 +185,7 @@ func Replay(seed uint64, failure string) Option {
 	if err := cmp.Or(f.Err, f.Suspect); err != nil {
 		panic(fmt.Sprintf("dst: Replay: %v; copy the whole text from the report", err))
 	}
-	return func(c *config) { c.Replay = f }
+	return func(c *world.Config) { c.Replay = f }
 }
 
 // DefaultMaxStall is the bound on stalls under [World.Chaos], -dst.stalls and dst hunt.
@@ -205,7 +201,7 @@ func MaxStall(d time.Duration) Option {
 	if d < 0 {
 		panic(fmt.Sprintf("dst: MaxStall(%v): want a positive duration, or 0 to disable stalls", d))
 	}
-	return func(c *config) { c.Stalls = trial.StallsUpTo(d) }
+	return func(c *world.Config) { c.Stalls = trial.StallsUpTo(d) }
 }
 
 // NoQuirks makes hosts tidier than real machines: timers are punctual, directories list in sorted
@@ -213,7 +209,7 @@ func MaxStall(d time.Duration) Option {
 // seed decides each of these and a few more, within what Linux and Go do; see docs/quirks.md.
 //
 // It is for tests that assert exact times on a host, and it hides the bugs that need a quirk.
-func NoQuirks() Option { return func(c *config) { c.noQuirks = true } }
+func NoQuirks() Option { return func(c *world.Config) { c.NoQuirks = true } }
 
 // Resources holds the limits that stop a runaway program. A seed that exceeds one fails, and the
 // test runs no further seeds, except under -dst.time or -dst.budget. A zero field keeps the default; a negative one removes the limit.
@@ -246,19 +242,12 @@ type Resources struct {
 // seed that exceeds that limit by less than a quarter, or by less than 64 MiB, may pass or fail. The
 // other verdicts follow from the seed.
 func LimitResources(r Resources) Option {
-	return func(c *config) {
-		c.resources = c.resources.With(limit.Set{
+	return func(c *world.Config) {
+		c.Resources = c.Resources.With(limit.Set{
 			limit.Memory: r.Memory, limit.Goroutines: r.Goroutines, limit.Steps: r.Steps, limit.Disk: r.Disk,
 			limit.Writes: r.Writes, limit.Traffic: r.Traffic, limit.Output: r.Output, limit.Processes: r.Processes,
 		})
 	}
-}
-
-// resolveLimits combines the defaults, the options and the environment.
-func (c *config) resolveLimits() error {
-	asked, err := limit.Parse(os.Getenv(limit.Variable))
-	c.resources = limit.Defaults().With(c.resources).With(asked)
-	return err
 }
 
 // AllowLeak exempts one function from [NoLeaks], for resources that grow with the data by design:
@@ -272,5 +261,16 @@ func AllowLeak(function string) Option {
 	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
 		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
 	}
-	return func(c *config) { c.allowedLeaks = append(c.allowedLeaks, function) }
+	return func(c *world.Config) { c.AllowedLeaks = append(c.AllowedLeaks, function) }
 }
+
+// Antithesis treats the assertions of the Antithesis SDK for Go as probes (see package probe),
+// in hosts, their child processes and the test body. A false assertion fails the seed. A sweep
+// of 100 seeds or more also fails if a Sometimes was never true, or if a Reachable or Always was
+// never reached; see [AllowMissed].
+//
+// Some versions of the SDK do nothing without the build tag enable_antithesis_sdk. The programs of
+// [Main] get that tag if the package that names them uses this option. Otherwise pass it with -tags.
+//
+// The option sets ANTITHESIS_SDK_LOCAL_OUTPUT in every simulated process.
+func Antithesis() Option { return func(c *world.Config) { c.Antithesis = true } }

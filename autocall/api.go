@@ -8,6 +8,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
 	"github.com/dstkit/dst/internal/base/calls"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // An API describes the Go client of a server. C is what a call needs to reach one node, as in
@@ -79,7 +80,7 @@ func (a API[C]) start(w *dst.World) *run {
 	if a.Ready == nil {
 		panic("autocall: expected a function for API.Ready, found nil; make it a harmless call, such as a ping")
 	}
-	attached := calls.Attach()
+	attached := world.AttachCalls()
 	return newRun(attached, w.Seed(), a.Skip, a.Examples)
 }
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 )
 
 // runWorlds runs body under seeds 1 to n, without subtests. The cost of a step depends on the

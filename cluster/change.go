@@ -139,13 +139,13 @@ func (m *member[C]) endExcuse() {
 
 // acceptExit accepts the node's last exit if supervise excuses it.
 func (m *member[C]) acceptExit() {
-	if m.simulator().Exit().At <= time.Duration(m.excusedUntil.Load()) {
+	if m.simulator().LastExit().At <= time.Duration(m.excusedUntil.Load()) {
 		_ = m.Err()
 	}
 }
 
 func (m *member[C]) restartIfFailed() (restarted bool) {
-	if m.Running() || !m.simulator().Exit().Failed {
+	if m.Running() || !m.simulator().LastExit().Failed {
 		return false
 	}
 	m.acceptExit()

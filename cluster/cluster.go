@@ -157,7 +157,7 @@ func (c *Cluster[C]) everyNode() []*member[C] { return *c.declared.Load() }
 // lastExit returns when the process of any node last ended, or 0.
 func (c *Cluster[C]) lastExit() (at time.Duration) {
 	for _, m := range c.everyNode() {
-		at = max(at, m.simulator().Exit().At)
+		at = max(at, m.simulator().LastExit().At)
 	}
 	return at
 }

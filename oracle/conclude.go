@@ -8,13 +8,13 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/sched"
 )
 
 // register has the calling goroutine's world, if any, look at an oracle when its run is over.
-func register(o hook.Oracle) {
-	w := sched.Current()
+func register(o witness.Oracle) {
+	w := witness.Current()
 	if w == nil {
 		return
 	}
@@ -22,15 +22,16 @@ func register(o hook.Oracle) {
 	defer sched.LeaveCall()
 	pcs := make([]uintptr, 6)
 	o.Stack = pcs[:runtime.Callers(2, pcs)]
-	hook.Of(w).Oracles = append(hook.Of(w).Oracles, o)
+	log := w.Witnessed()
+	log.Oracles = append(log.Oracles, o)
 }
 
 // newRecorder returns the recorder of a model of linearizability. No later operation can make up for
 // a violation of that, since those in progress already count as unknown.
 func newRecorder(ask func([]op) iter.Seq[question]) *recorder {
 	r := new(recorder)
-	register(hook.Oracle{Conclude: func() hook.Conclusion {
-		c := hook.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs)}
+	register(witness.Oracle{Conclude: func() witness.Conclusion {
+		c := witness.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs)}
 		returned := r.verdict
 		if r.asked && returned == nil {
 			_ = r.check(ask) // it sets the verdict
@@ -85,8 +86,8 @@ func (e *Effects[K]) violations() []error {
 }
 
 // conclude leaves out missing and partial effects, which the end of the run may have cut off.
-func (e *Effects[K]) conclude(w *sched.World) hook.Conclusion {
-	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed, Returned: cmp.Or(e.r.verdict, e.r.compared)}
+func (e *Effects[K]) conclude(w *sched.World) witness.Conclusion {
+	c := witness.Conclusion{Checked: e.r.asked, Informed: e.informed, Returned: cmp.Or(e.r.verdict, e.r.compared)}
 	if e.r.asked && e.r.verdict == nil && len(e.observed) > 0 {
 		c.Violation = e.audit(w, e.observed).lasting(e.promise)
 	}

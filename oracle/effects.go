@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -53,9 +53,9 @@ func NewEffects[K comparable](p Promise) *Effects[K] {
 		panic(fmt.Sprintf("oracle: NewEffects: expected a promise such as ExactlyOnce or AtLeastOnce|InOrder, found %d", p))
 	}
 	e, w := &Effects[K]{promise: p, windows: map[string]time.Duration{}, crashWindows: map[string]time.Duration{}}, sched.Current()
-	register(hook.Oracle{
+	register(witness.Oracle{
 		MayRepeat: e.mayRepeat, Hosts: e.hosts, Violations: e.violations,
-		Conclude: func() hook.Conclusion { return e.conclude(w) },
+		Conclude: func() witness.Conclusion { return e.conclude(w) },
 	})
 	return e
 }
@@ -116,7 +116,7 @@ func (e *Effects[K]) Check() error {
 
 // Compare compares the requests with all effects that the service has, in its order.
 func (e *Effects[K]) Compare(found []K) error {
-	a := e.audit(sched.Current(), found)
+	a := e.audit(witness.Current(), found)
 	lasting := a.lasting(e.promise)
 	err := lasting
 	if err == nil { // a missing effect may still come, so it is the last to be reported
@@ -133,7 +133,7 @@ func (e *Effects[K]) Compare(found []K) error {
 }
 
 // audit prepares a comparison under the faults of w, which may be nil.
-func (e *Effects[K]) audit(w *sched.World, found []K) *audit[K] {
+func (e *Effects[K]) audit(w witness.World, found []K) *audit[K] {
 	a := &audit[K]{found: found, requests: map[K][]op{}, count: map[K]int{}}
 	e.r.enter()
 	a.all = slices.Clone(e.r.ops)
@@ -156,12 +156,12 @@ func idsOf[K comparable](o op) []K {
 }
 
 // losable returns the positions of the requests whose effects a power loss or a crash may have taken.
-func (e *Effects[K]) losable(w *sched.World) map[int]bool {
+func (e *Effects[K]) losable(w witness.World) map[int]bool {
 	excused := map[int]bool{}
 	if w == nil {
 		return excused
 	}
-	excuse := func(windows map[string]time.Duration, c hook.Crash) {
+	excuse := func(windows map[string]time.Duration, c witness.Crash) {
 		window, volatile := windows[c.Host]
 		if !volatile {
 			return
@@ -172,10 +172,10 @@ func (e *Effects[K]) losable(w *sched.World) map[int]bool {
 			}
 		}
 	}
-	for _, loss := range hook.Of(w).PowerLosses {
-		excuse(e.windows, hook.Crash{Host: loss.Host, At: loss.At})
+	for _, loss := range w.Witnessed().PowerLosses {
+		excuse(e.windows, loss)
 	}
-	for _, crash := range hook.Of(w).Crashes {
+	for _, crash := range w.Witnessed().Crashes {
 		excuse(e.crashWindows, crash)
 	}
 	return excused

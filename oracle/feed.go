@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // A Feed is the model of a versioned key-value store with a change feed, such as etcd. Each write
@@ -57,7 +57,7 @@ type watch struct{ from int64 }
 // NewFeed returns the record of an empty store.
 func NewFeed() *Feed {
 	f := &Feed{r: new(recorder)}
-	register(hook.Oracle{Conclude: f.conclude})
+	register(witness.Oracle{Conclude: f.conclude})
 	return f
 }
 
@@ -115,8 +115,8 @@ func (f *Feed) Check() error {
 	return err
 }
 
-func (f *Feed) conclude() hook.Conclusion {
-	c := hook.Conclusion{Checked: f.r.asked, Informed: slices.ContainsFunc(f.r.ops, op.informs), Returned: f.r.verdict}
+func (f *Feed) conclude() witness.Conclusion {
+	c := witness.Conclusion{Checked: f.r.asked, Informed: slices.ContainsFunc(f.r.ops, op.informs), Returned: f.r.verdict}
 	if c.Checked && f.r.verdict == nil {
 		c.Violation = f.Check()
 	}

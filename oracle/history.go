@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // A history is the record of a model that needs no search. T is what a client has requested and seen.
@@ -22,7 +22,7 @@ type event[T fmt.Stringer] struct {
 
 func newHistory[T fmt.Stringer](judge func([]event[T]) error) *history[T] {
 	h := &history[T]{judge: judge}
-	register(hook.Oracle{Conclude: h.conclude})
+	register(witness.Oracle{Conclude: h.conclude})
 	return h
 }
 
@@ -65,8 +65,8 @@ func (h *history[T]) check() error {
 	return err
 }
 
-func (h *history[T]) conclude() hook.Conclusion {
-	c := hook.Conclusion{Checked: h.r.asked, Informed: slices.ContainsFunc(h.r.ops, op.informs), Returned: cmp.Or(h.r.verdict, h.r.compared)}
+func (h *history[T]) conclude() witness.Conclusion {
+	c := witness.Conclusion{Checked: h.r.asked, Informed: slices.ContainsFunc(h.r.ops, op.informs), Returned: cmp.Or(h.r.verdict, h.r.compared)}
 	if c.Checked && h.r.verdict == nil {
 		c.Violation = h.check()
 	}

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -33,8 +33,6 @@ type Machine struct {
 
 // A machineRecord is used between r.enter and r.leave.
 type machineRecord struct {
-	machineHooks
-
 	r          recorder // it has no operations; its verdict is the first violation
 	entries    map[uint64]*entry
 	positions  map[string]position // by node
@@ -43,11 +41,9 @@ type machineRecord struct {
 	violations map[string]bool     // by guarantee
 }
 
-type machineHooks = hook.Private[struct{ Restored func(node string) bool }]
-
-// restored reports whether a node has loaded a snapshot since its last command. It may then have more
-// than [Machine.Applied] returns.
-func (m *machineRecord) restored(node string) bool {
+// Restored reports whether a node has loaded a snapshot since its last command. It may then have more
+// than [Machine.Applied] returns. Package cluster uses it.
+func (m *Machine) Restored(node string) bool {
 	m.r.enter()
 	defer m.r.leave(true)
 	return m.positions[node].restored
@@ -91,9 +87,8 @@ type breach struct {
 // NewMachine returns the record of a machine that has applied nothing.
 func NewMachine() *Machine {
 	m := &machineRecord{entries: map[uint64]*entry{}, positions: map[string]position{}, leaders: map[uint64]step{}, violations: map[string]bool{}}
-	hook.In(&m.machineHooks).Restored = m.restored
-	register(hook.Oracle{Conclude: func() hook.Conclusion {
-		return hook.Conclusion{Checked: true, Informed: len(m.entries)+len(m.leaders) > 0}
+	register(witness.Oracle{Conclude: func() witness.Conclusion {
+		return witness.Conclusion{Checked: true, Informed: len(m.entries)+len(m.leaders) > 0}
 	}})
 	return &Machine{machineRecord: m}
 }
@@ -243,8 +238,8 @@ func (m *Machine) record(s step, judge func(step) *breach) {
 	}
 	m.r.leave(true)
 
-	if w := sched.Current(); w != nil && hook.Of(w).Violated != nil {
-		hook.Of(w).Violated(err)
+	if w := witness.Current(); w != nil {
+		w.Failf("%v", err)
 	}
 }
 

@@ -1,7 +1,5 @@
 package sched
 
-import "github.com/dstkit/dst/internal/base/hook"
-
 // A rate is by how much a machine's clock runs faster than the world's, in parts per
 // billion; it is negative if it runs slower.
 type rate struct {
@@ -28,7 +26,9 @@ func (m *Machine) Wall() int64 { return m.Monotonic() + m.clock.wall }
 func (m *Machine) StepWall(d int64) {
 	m.w.note(KindFault, m.id, uint64(d))
 	m.clock.wall += d
-	hook.Call(hook.Of(m).Stepped, m.Stepped, d)
+	if m.Stepped != nil {
+		m.Stepped(d)
+	}
 }
 
 // SetDrift lets the machine's clock run faster, in parts per billion, from now on. Timers
@@ -90,3 +90,6 @@ func (m *Machine) Rate() int64 { return m.clock.ppb }
 
 // scale returns d × ppb / 1e9 without overflow.
 func scale(d, ppb int64) int64 { return d/1e9*ppb + d%1e9*ppb/1e9 }
+
+// ObserveClock has read called in kernel context whenever Go code reads the wall clock.
+func (w *World) ObserveClock(read func()) { w.rt.readClock = read }

@@ -3,15 +3,10 @@ package sched
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hashtable"
-	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/base/text"
 )
 
 // Decisions are recorded so that a run can be repeated with some of them left out. That is how a
@@ -42,12 +37,12 @@ const (
 	ChooseOperation // an operation of the test's workload
 	ChooseStall     // a goroutine is stalled
 	ChooseQuirk     // a host does what Linux or Go may do, instead of the tidiest thing
-	choices
+	NumChoices
 )
 
 // choiceTexts has for each choice its name, a text for one decision (%s is its subject, %d which
 // decision about that subject it is), and a text for n of them.
-var choiceTexts = [choices]struct{ name, one, all string }{
+var choiceTexts = [NumChoices]struct{ name, one, all string }{
 	ChooseOther:      {"other", "%s: %d", "%d other decisions"},
 	ChooseLatency:    {"latency", "%s: latency of packet %d", "the latency of %d packets"},
 	ChooseLoss:       {"loss", "%s: packet %d dropped", "%d dropped packets"},
@@ -99,7 +94,7 @@ func (s *Stream) On(c Choice, about Subject, nth uint64) *Stream {
 	s.state = s.first(c, key, nth)
 	if s.w != nil && s.w.decisions != nil {
 		s.log = s.w.decisions
-		if c == ChooseOther || hook.Of(s.w).Unplanned { // not recorded: no plan changes it
+		if c == ChooseOther || s.w.Unplanned { // not recorded: no plan changes it
 			s.state ^= s.log.salt
 			s.log, s.calm, s.mark = nil, false, 0
 			return s
@@ -128,7 +123,7 @@ func (s *Stream) Marks() bool {
 		return false
 	}
 	plan := s.w.decisions.plan
-	return !hook.Of(s.w).Unrecorded || plan != nil && plan.ByMark
+	return !s.w.Unrecorded || plan != nil && plan.ByMark
 }
 
 // Mark identifies the next decision by its content, such as a hash of the packet, which is not 0.
@@ -195,7 +190,7 @@ func (ds *decisions) begin(w *World, c Choice, about Subject, d Decision) (as ui
 	if !kept {
 		return 0, true
 	}
-	if hook.Of(w).Unrecorded && c != ChooseStall { // a stall keeps its length in its decision
+	if w.Unrecorded && c != ChooseStall { // a stall keeps its length in its decision
 		return nth, false
 	}
 	d.Nth = nth
@@ -255,24 +250,18 @@ func (w *World) Missing() (list []Decision) {
 // A Plan says which random decisions a run makes as the seed says. All others are drawn as zero:
 // no fault, no delay.
 type Plan struct {
-	Kinds  [choices]bool // all decisions of these kinds are kept …
-	Keep   []Decision    // … and these
-	ByMark bool          // identify those by their marks, where they have one, instead of by their numbers
-	Salt   uint64        // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
-	Calm   [][2]uint64   // steps, half-open, in which the schedule is calm: see [World.Calm]
-	Drop   []Decision    // calm, though their kinds are kept; not part of the text
+	Kinds  [NumChoices]bool // all decisions of these kinds are kept …
+	Keep   []Decision       // … and these
+	ByMark bool             // identify those by their marks, where they have one, instead of by their numbers
+	Salt   uint64           // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
+	Calm   [][2]uint64      // steps, half-open, in which the schedule is calm: see [World.Calm]
+	Drop   []Decision       // calm, though their kinds are kept
 
 	Deviations []Deviation // apply during the steps in Calm
-	Focus      Focus       // not part of the text
+	Focus      Focus
 
 	kept map[Decision]Decision // Keep, by identity
-
-	planHooks //nolint:unused // package hook reaches it
 }
-
-// loadSubject names the line of a plan's text that holds the end of its load. That line has the form of
-// a decision, so that every release can read it.
-const loadSubject Thing = "the millisecond at which the faults and the load end"
 
 // KeepsAll reports whether the plan keeps all decisions of a kind.
 func (p *Plan) KeepsAll(c Choice) bool { return p.Kinds[c] }
@@ -351,144 +340,4 @@ func (w *World) Redraw(from int64, salt uint64) {
 			}
 		}
 	})
-}
-
-// Whole returns a plan that makes nothing calm.
-func Whole() *Plan {
-	p := new(Plan)
-	for c := range choices {
-		p.KeepAll(c, true)
-	}
-	return p
-}
-
-// MarshalText writes the plan as lines that [Plan.UnmarshalText] reads. What follows a # is for people.
-func (p *Plan) MarshalText() ([]byte, error) {
-	var b strings.Builder
-	for c := range choices {
-		if p.KeepsAll(c) {
-			fmt.Fprintf(&b, "all %v\n", c)
-		}
-	}
-	for _, d := range p.Keep {
-		rest := fmt.Sprintf("%#x %d", d.Mark, d.Again)
-		if d.Choice == ChooseStall {
-			rest = "for " + strings.Replace(d.Delay.String(), "µ", "u", 1)
-		}
-		fmt.Fprintf(&b, "keep %v %#x %d %s # %s\n", d.Choice, d.Key, d.Nth, rest, text.OneLine(d.comment()))
-	}
-	if end := hook.Of(p).LoadEnd; end > 0 {
-		fmt.Fprintf(&b, "keep %v %#x %d 0x0 0 # %s\n", ChooseOther, loadSubject.Key(), end.Milliseconds(), loadSubject)
-	}
-	for _, in := range hook.Of(p).Inputs {
-		fmt.Fprintf(&b, inputFormat+"\n", in.Key, in.Value, in.Bound)
-	}
-	if p.ByMark {
-		b.WriteString("by mark\n")
-	}
-	if p.Salt != 0 {
-		fmt.Fprintf(&b, "salt %d\n", p.Salt)
-	}
-	for _, s := range p.Calm {
-		fmt.Fprintf(&b, "calm %d %d\n", s[0], s[1])
-	}
-	for _, d := range p.Deviations {
-		fmt.Fprintln(&b, d.line())
-	}
-	return []byte(b.String()), nil
-}
-
-// comment describes the decision in a plan's text. One that was read from such a text has no time, and
-// its whole description in About.
-func (d Decision) comment() string {
-	if d.At == 0 && strings.TrimSpace(d.About) != "" {
-		return d.About
-	}
-	return fmt.Sprintf("%v, at %v", d, time.Duration(d.At-Epoch))
-}
-
-// UnmarshalText reads what MarshalText wrote.
-func (p *Plan) UnmarshalText(data []byte) error {
-	data, err := text.Normalize(data)
-	if err != nil {
-		return err
-	}
-	*p = Plan{}
-	for i, line := range strings.Split(string(data), "\n") {
-		line, about, _ := strings.Cut(line, "#")
-		f := strings.Fields(line)
-		if len(f) == 0 {
-			continue
-		}
-		bad := fmt.Errorf("line %d: expected \"all KIND\", \"keep KIND KEY N MARK N\", \"by mark\", \"salt N\" or \"calm FROM TO\", found %q", i+1, line)
-		numbers := func(f []string) (n [4]uint64, err error) {
-			for i := range f {
-				if n[i], err = strconv.ParseUint(f[i], 0, 64); err != nil {
-					return n, bad
-				}
-			}
-			return n, nil
-		}
-		switch {
-		case f[0] == "salt" && len(f) == 2:
-			n, err := numbers(f[1:])
-			if err != nil {
-				return err
-			}
-			p.Salt = n[0]
-		case slices.Equal(f, []string{"by", "mark"}):
-			p.ByMark = true
-		case f[0] == "deviate":
-			d, err := parseDeviation(f)
-			if err != nil {
-				return fmt.Errorf("line %d: %w", i+1, err)
-			}
-			p.Deviations = append(p.Deviations, d)
-		case f[0] == "draw":
-			in, err := parseInput(f)
-			if err != nil {
-				return fmt.Errorf("line %d: %w", i+1, err)
-			}
-			hook.Of(p).Inputs = append(hook.Of(p).Inputs, in)
-		case f[0] == "calm" && len(f) == 3:
-			n, err := numbers(f[1:])
-			if err != nil {
-				return err
-			}
-			p.Calm = append(p.Calm, [2]uint64(n[:2]))
-		case f[0] == "all" && len(f) == 2 || f[0] == "keep" && len(f) == 6:
-			c := Choice(0)
-			for c < choices && c.String() != f[1] {
-				c++
-			}
-			if c == choices {
-				return fmt.Errorf("line %d: %q is not a kind of decision", i+1, f[1])
-			}
-			if f[0] == "all" {
-				p.KeepAll(c, true)
-				break
-			}
-			var delay time.Duration
-			if c == ChooseStall {
-				if delay, err = time.ParseDuration(f[5]); err != nil || f[4] != "for" || delay <= 0 || delay > 10*DefaultLimit {
-					return fmt.Errorf(`line %d: expected "keep stall KEY N for DURATION", with a duration such as 12ms, found %q`, i+1, line)
-				}
-				f = f[:4]
-			}
-			n, err := numbers(f[2:])
-			if err != nil {
-				return err
-			}
-			if c == ChooseOther && n[0] == loadSubject.Key() {
-				const latest = math.MaxInt64 / 2 / uint64(time.Millisecond)
-				hook.Of(p).LoadEnd = time.Duration(min(n[1], latest)) * time.Millisecond //nolint:gosec // it is bounded
-				break
-			}
-			about, _, _ = strings.Cut(strings.TrimSpace(about), ", at ")
-			p.Keep = append(p.Keep, Decision{Choice: c, Key: n[0], Nth: n[1], Mark: n[2], Again: n[3], About: about, Delay: delay})
-		default:
-			return bad
-		}
-	}
-	return nil
 }

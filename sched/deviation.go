@@ -3,7 +3,6 @@ package sched
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // A Position is a scheduling point in the life of a goroutine. Unlike the number of a step, it
@@ -35,22 +34,6 @@ type Deviation struct {
 	At    Position
 	Until Position // if set, the delayed goroutine runs directly after this operation
 	Case  Case
-}
-
-const deviationFormat = "deviate %v %v %v until %v %v %v case %d"
-
-func (d Deviation) line() string {
-	return fmt.Sprintf(deviationFormat, d.At.Goroutine, d.At.Op, d.At.Wake, d.Until.Goroutine, d.Until.Op, d.Until.Wake, d.Case)
-}
-
-func parseDeviation(fields []string) (Deviation, error) {
-	var d Deviation
-	line := strings.Join(fields, " ")
-	_, err := fmt.Sscanf(line, deviationFormat, &d.At.Goroutine, &d.At.Op, &d.At.Wake, &d.Until.Goroutine, &d.Until.Op, &d.Until.Wake, &d.Case)
-	if err != nil || d.line() != line {
-		return d, fmt.Errorf(`expected "deviate GOROUTINE N N until GOROUTINE N N case N", found %q`, line)
-	}
-	return d, nil
 }
 
 // A Focus selects the rest of a run, from a step or a position on, for an experiment.

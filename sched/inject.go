@@ -1,7 +1,5 @@
 package sched
 
-import "github.com/dstkit/dst/internal/base/hook"
-
 // A Class says which part of a world a fault affects.
 type Class uint8
 
@@ -28,12 +26,12 @@ type Observer interface {
 }
 
 // Observe sets the world's observer. It is called before Run.
-func (w *World) Observe(o Observer) { w.observer, hook.Of(w).NoClauses = o, false }
+func (w *World) Observe(o Observer) { w.observer, w.NoClauses = o, false }
 
 // Injects reports whether a fault that the test requests is to take effect. It does, except in a
 // rerun that tests whether a failure needs the fault. Clause describes it in the past tense.
 func (w *World) Injects(c Class, clause func() string, hosts ...string) bool {
-	if hook.Of(w).NoClauses {
+	if w.NoClauses {
 		return w.observer.Injects(c, append([]string(nil), hosts...), "")
 	}
 	return w.observer == nil || w.observer.Injects(c, append([]string(nil), hosts...), clause())

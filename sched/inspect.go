@@ -2,42 +2,63 @@ package sched
 
 import (
 	"iter"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
-// An inspector lists goroutines, in kernel context. Each is valid until the next one is listed.
-type inspector struct{ current hook.Goroutine }
+// An Inspected is what the runtime knows about one goroutine. It mirrors the runtime's dstInspected.
+type Inspected struct {
+	Number    uint32 // within the run
+	Parent    uint32 // the number of the goroutine that has started it, which may have ended, or 0
+	Lost      bool   // a garbage collection has found that nothing can wake it
+	ID        uint64 // as in a stack dump
+	Reason    string // as in a stack dump: "chan send"
+	Parked    int64  // the virtual time at which it last blocked
+	Creator   uintptr
+	Stack     []uintptr  // shared, and never changed
+	Ancestors []Ancestor // only with GODEBUG=tracebackancestors
+}
 
-// Goroutines lists the goroutines of a process, newest first.
-func (in *inspector) Goroutines(p *Process) iter.Seq[*hook.Goroutine] {
-	return func(yield func(*hook.Goroutine) bool) {
+// An Ancestor is a goroutine at the time of a go statement.
+type Ancestor struct {
+	Stack   []uintptr
+	ID      uint64
+	Creator uintptr
+}
+
+// Inspect lists the goroutines of a process, newest first, in kernel context. Each is valid until the
+// next one is listed.
+func (p *Process) Inspect() iter.Seq[*Inspected] {
+	return func(yield func(*Inspected) bool) {
+		current := &p.m.w.inspected
 		for g := rtNewest(p.rt); g != 0; {
-			if g, _ = rtInspect(g, &in.current); !yield(&in.current) {
+			g, _ = rtInspect(g, current)
+			if !yield(current) {
 				return
 			}
 		}
 	}
 }
 
-// Lineage lists the calling goroutine, its creator, that one's creator and so on, while they are alive.
-func (in *inspector) Lineage(yield func(*hook.Goroutine) bool) {
+// Lineage is like [Process.Inspect] for the calling goroutine, its creator, that one's creator and so on,
+// while they are alive.
+func (w *World) Lineage(yield func(*Inspected) bool) {
 	for g, _ := rtSelf(); g != 0; {
-		if _, g = rtInspect(g, &in.current); !yield(&in.current) {
+		_, g = rtInspect(g, &w.inspected)
+		if !yield(&w.inspected) {
 			return
 		}
 	}
 }
 
-// FindLost collects garbage, which sets [hook.Goroutine.Lost] and clears the kernel's weak pointers.
-func (*inspector) FindLost() { rtFindLost() }
+// FindLost collects garbage, which sets [Inspected.Lost] and clears the kernel's weak pointers. It is called
+// in kernel context.
+func FindLost() { rtFindLost() }
 
-// Parents maps the number of each goroutine of a world to that of its creator.
-func (in *inspector) Parents(w *World) map[uint32]uint32 {
+// Parents maps the number of each goroutine to that of its creator. It is called in kernel context.
+func (w *World) Parents() map[uint32]uint32 {
 	parents := map[uint32]uint32{}
 	for _, m := range w.machines {
 		for _, p := range m.processes {
-			for g := range in.Goroutines(p) {
+			for g := range p.Inspect() {
 				parents[g.Number] = g.Parent
 			}
 		}

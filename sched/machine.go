@@ -3,26 +3,23 @@ package sched
 import (
 	"fmt"
 	"slices"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A Machine is what processes run on: it has a name, a clock (clock.go), and the processes
 // that live on it. Its fields are used in kernel context.
 type Machine struct {
-	w            *World
-	name         string
-	id           uint32
-	boots        int
-	clock        *rtClock // which package runtime reads, too
-	rate         rate
-	quirks       [hook.NumQuirks]quirkDraw
-	stalls       bool           // its goroutines may stall
-	held         int            // goroutines that faults keep at their lines
-	sent         int64          // when it last sent a message: see replyStalls
-	processes    []*Process     // that live, in the order of their start
-	starts       map[string]int // calls of Start, by name
-	machineHooks                //nolint:unused // see its type
+	w         *World
+	name      string
+	id        uint32
+	boots     int
+	clock     *rtClock // which package runtime reads, too
+	rate      rate
+	quirks    [NumQuirks]quirkDraw
+	stalls    bool           // its goroutines may stall
+	held      int            // goroutines that faults keep at their lines
+	sent      int64          // when it last sent a message: see replyStalls
+	processes []*Process     // that live, in the order of their start
+	starts    map[string]int // calls of Start, by name
 
 	// Stepped, if set, is called in kernel context when the wall clock was stepped, by d
 	// nanoseconds.
@@ -41,10 +38,9 @@ func (w *World) NewMachine(name string) *Machine {
 		}
 	}
 	m := &Machine{w: w, name: name, id: uint32(len(w.machines)), clock: &rtClock{mono0: w.rt.now, base: w.rt.now}}
-	if like := hook.Of(w).WallOf; like != nil {
-		m.clock.wall = like.Wall() - m.Monotonic()
+	if w.WallOf != nil {
+		m.clock.wall = w.WallOf.Wall() - m.Monotonic()
 	}
-	hook.Of(m).Quirk = (*Machine).quirk
 	w.machines = append(w.machines, m)
 	m.stalls = w.stalls.everywhere
 	return m

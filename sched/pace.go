@@ -7,11 +7,22 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
-// A rest ends a [hook.Rush]. It is either of these.
+// A Pace bounds the steps that a world makes in each window of virtual time. The zero Pace has no bound.
+type Pace struct {
+	Steps  uint64
+	Window time.Duration
+}
+
+// A Rush is a part of a run in which the world never rests: it does not idle, and hardly writes.
+type Rush struct {
+	Start time.Duration // since the world began
+	Steps uint64
+}
+
+// A rest ends a [Rush]. It is either of these.
 const (
 	restTime   = 100 * time.Microsecond // for which no goroutine runs or is stalled
 	restWrites = 2000                   // that the hosts have made since the rush began
@@ -27,8 +38,8 @@ type pacer struct {
 
 	lastStep uint64 // if not 0, the run ends after it
 
-	quota       hook.Pace // whose excess ends the window early, as under a CPU quota
-	quotaFrom   uint64    // the step before which it does not apply
+	quota       Pace   // whose excess ends the window early, as under a CPU quota
+	quotaFrom   uint64 // the step before which it does not apply
 	windowBegan int64
 	windowFirst uint64
 
@@ -55,8 +66,8 @@ func (w *World) StopAt(step uint64) {
 func (w *World) SpeedUp(factor int64) { w.rt.speedup = factor }
 
 // CurrentRush returns the current rush, or the one that has ended the run.
-func (w *World) CurrentRush() hook.Rush {
-	return hook.Rush{Start: time.Duration(w.pacer.rushBegan - Epoch), Steps: w.rt.steps - w.pacer.rushFirst}
+func (w *World) CurrentRush() Rush {
+	return Rush{Start: time.Duration(w.pacer.rushBegan - Epoch), Steps: w.rt.steps - w.pacer.rushFirst}
 }
 
 func (w *World) beginRush(now int64) {
@@ -95,8 +106,8 @@ func (w *World) awaitRest() {
 	}
 }
 
-// throttle holds the run to a pace from a step on.
-func (w *World) throttle(quota hook.Pace, from uint64) {
+// Throttle holds the run to a pace from a step on.
+func (w *World) Throttle(quota Pace, from uint64) {
 	w.pacer.quota = quota
 	w.pacer.quotaFrom = from
 	w.beginWindow()
@@ -150,7 +161,7 @@ func (w *World) checkSteps() *ResourceError {
 		w.beginWindow()
 	default:
 		p.overrun = w.topUser(limit.Steps)
-		p.overrun.excess = &hook.Excess{Steps: true, Watched: !overLimit}
+		p.overrun.excess = &Excess{Steps: true, Watched: !overLimit}
 		p.traced = w.trace
 		w.Record()
 		w.rt.maxSteps = w.rt.steps + sampledSteps
@@ -168,7 +179,7 @@ func (w *World) endSamples() {
 	excess := w.pacer.overrun.excess
 	for _, s := range t.Steps {
 		if s.stack != 0 {
-			excess.Samples = append(excess.Samples, hook.Sample{Host: w.nameOf(s.Host), Stack: trimStack(t.stacks[s.stack][:])})
+			excess.Samples = append(excess.Samples, Sample{Host: w.nameOf(s.Host), Stack: trimStack(t.stacks[s.stack][:])})
 		}
 	}
 	w.trace = w.pacer.traced
@@ -182,10 +193,25 @@ func trimStack(pc []uintptr) []uintptr {
 	return pc
 }
 
-// excessOf describes a result of [World.Run] that is a [ResourceError] or a [SpinError].
-func excessOf(err error) hook.Excess {
+// An Excess describes a run that has exceeded a resource limit, or a bound of the watch for livelocks.
+type Excess struct {
+	Watched bool     // it has exceeded such a bound, and no limit
+	Steps   bool     // it has made too many steps, in either sense
+	Memory  bool     // it has exceeded that limit, or was stopped on its way there
+	Host    string   // that has used the most, or ""
+	Samples []Sample // of the last steps or of a spin; otherwise one for the place that has used the most
+}
+
+// A Sample is where a goroutine was at one time.
+type Sample struct {
+	Host  string
+	Stack []uintptr
+}
+
+// ExcessOf describes a result of [World.Run] that is a [ResourceError] or a [SpinError].
+func ExcessOf(err error) Excess {
 	if e, ok := errors.AsType[*ResourceError](err); ok {
-		excess := *cmp.Or(e.excess, new(hook.Excess))
+		excess := *cmp.Or(e.excess, new(Excess))
 		excess.Memory = e.resource == limit.Memory
 		if e.user != nil && e.user.id != 0 {
 			excess.Host = e.user.name
@@ -195,5 +221,8 @@ func excessOf(err error) hook.Excess {
 	if e, ok := errors.AsType[*SpinError](err); ok && e.excess != nil {
 		return *e.excess
 	}
-	return hook.Excess{}
+	return Excess{}
 }
+
+// Unpriced reports whether a loop has timed assembly or C again and again, at no cost in virtual time.
+func (w *World) Unpriced() bool { return w.rt.unpriced }

@@ -8,8 +8,6 @@ import (
 	"sort"
 	"strings"
 	"time"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A Goroutine is one goroutine of a world, as reports show it.
@@ -52,9 +50,9 @@ type SpinError struct {
 
 	Program string // the installed program that spins, if it is not Go code
 
-	machine uint32       // the number of Host
-	grew    int64        // bytes of memory, if it was heading for that limit
-	excess  *hook.Excess // a pointer, so that the type is comparable
+	machine uint32  // the number of Host
+	grew    int64   // bytes of memory, if it was heading for that limit
+	excess  *Excess // a pointer, so that the type is comparable
 
 	unpriced bool // see holder
 }
@@ -73,6 +71,10 @@ func (e *SpinError) Error() string {
 	}
 	return fmt.Sprintf("host %s spins: no scheduling point for %v of CPU time%s%s, at\n%s", hostName(e.Host), e.After, memory, advice, e.Stack)
 }
+
+// CallsC is the text of an [EscapeError] for a call of C, by which the simulator recognizes one.
+const CallsC = "calls C, which the simulator does not see (run the main package with dst.Executable; " +
+	"or build with CGO_ENABLED=0 if there is a pure-Go alternative; or use dst.AllowCgo if C only computes)"
 
 // An EscapeError reports that something reached into the world from outside, or
 // out of it. From there on the run would not follow from its seed.
@@ -98,7 +100,7 @@ func (e *EscapeError) Error() string {
 // escapes are the kinds of escapes, in the order of the runtime's dstEscape constants.
 var escapes = [...]string{
 	"a goroutine outside of the simulation woke one inside (a channel, mutex or timer made outside is shared with it)",
-	hook.CallsC,
+	CallsC,
 	"makes a system call that does not go through package syscall, and so would be one of the real machine",
 }
 

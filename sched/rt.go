@@ -2,8 +2,6 @@ package sched
 
 import (
 	"unsafe"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // An rtWorld is the part of a world that package runtime works with: the
@@ -39,7 +37,7 @@ type rtWorld struct {
 	maxLive   int64  // likewise for goroutines
 	crowded   bool   // maxLive was exceeded
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
-	drew      hook.DrawObserver
+	drew      DrawObserver
 	quirk     func(p *Process, quirk int) uint64
 	speedup   int64    // if not 0, computation is this many times faster
 	looped    uint64   // steps made by loops that reach no scheduling point

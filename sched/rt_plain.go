@@ -5,8 +5,6 @@ package sched
 import (
 	"runtime"
 	"unsafe"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // Simulated reports whether this binary is a simulation build. It is a constant, so
@@ -59,7 +57,7 @@ func rtEnter()                                                 {}
 func rtLeave(sync bool)                                        {}
 func rtList(p *rtProcess, buf []goroutineInfo) int             { return 0 }
 func rtNoteUses(w *rtWorld)                                    {}
-func rtObserveAccesses(w *rtWorld, o hook.AccessObserver)      {}
+func rtObserveAccesses(w *rtWorld, o AccessObserver)           {}
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int       { return 0 }
 func rtHeap(int64) (allocated, stacks int64)                   { return 0, 0 }
 func rtCollectStopped() int64                                  { return 0 }
@@ -72,6 +70,6 @@ func rtCopy(dst, src unsafe.Pointer, n uintptr) {
 
 func rtCollectLazily() {}
 
-func rtNewest(*rtProcess) uintptr                                { return 0 }
-func rtInspect(uintptr, *hook.Goroutine) (older, parent uintptr) { return 0, 0 }
-func rtFindLost()                                                {}
+func rtNewest(*rtProcess) uintptr                           { return 0 }
+func rtInspect(uintptr, *Inspected) (older, parent uintptr) { return 0, 0 }
+func rtFindLost()                                           {}

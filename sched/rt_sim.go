@@ -5,8 +5,6 @@ package sched
 import (
 	"runtime"
 	"unsafe"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // Simulated reports whether this binary is a simulation build. It is a constant, so
@@ -16,7 +14,7 @@ const Simulated = true
 // The structures in rt.go are copies of the runtime's. A toolchain that an older dst has
 // built would read other fields: better to stop here than to fail anywhere.
 func init() {
-	if rtLayout() != [...]uintptr{unsafe.Offsetof(rtWorld{}.looped), unsafe.Offsetof(rtProcess{}.live), unsafe.Sizeof(rtClock{}), unsafe.Sizeof(rtStep{}), unsafe.Sizeof(goroutineInfo{}) + unsafe.Sizeof(hook.Goroutine{}), unsafe.Sizeof(rtSchedule{})} {
+	if rtLayout() != [...]uintptr{unsafe.Offsetof(rtWorld{}.looped), unsafe.Offsetof(rtProcess{}.live), unsafe.Sizeof(rtClock{}), unsafe.Sizeof(rtStep{}), unsafe.Sizeof(goroutineInfo{}) + unsafe.Sizeof(Inspected{}), unsafe.Sizeof(rtSchedule{})} {
 		panic("sched: package runtime was built from another version of dst; run the tests with the dst command of the same version")
 	}
 }
@@ -65,10 +63,10 @@ func rtEnter()
 func rtLeave(sync bool)
 func rtList(p *rtProcess, buf []goroutineInfo) int
 func rtNewest(p *rtProcess) (g uintptr)
-func rtInspect(g uintptr, info *hook.Goroutine) (older, parent uintptr)
+func rtInspect(g uintptr, info *Inspected) (older, parent uintptr)
 func rtFindLost()
 func rtNoteUses(w *rtWorld)
-func rtObserveAccesses(w *rtWorld, o hook.AccessObserver)
+func rtObserveAccesses(w *rtWorld, o AccessObserver)
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int
 func rtHeap(goroutines int64) (allocated, stacks int64)
 func rtCollectStopped() (reachable int64)

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cpu"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/sched"
 )
@@ -185,7 +184,7 @@ func TestHigherLimitOnStepsAllowsLongerSteps(t *testing.T) {
 
 func TestShorterSpinLimit(t *testing.T) {
 	w := sched.New(1)
-	hook.Of(w).SpinLimit = 100 * time.Millisecond
+	w.SpinLimit = 100 * time.Millisecond
 	err := w.Run(func() {
 		newProcess(w, "busy").Go(func() {
 			for { //nolint:staticcheck // it is to spin

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -31,7 +30,7 @@ func (w lateWorld) lateness() time.Duration {
 // request returns how late the response is.
 func (w lateWorld) request() time.Duration {
 	sched.Enter()
-	hook.Of(w.World).Requested(w.server)
+	w.World.Requested(w.server)
 	sched.Leave()
 	return w.lateness()
 }

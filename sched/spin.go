@@ -2,8 +2,6 @@ package sched
 
 import (
 	"time"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A spinMeter finds a goroutine that computes without end, even while timers keep others going. The
@@ -18,7 +16,7 @@ type burst struct {
 	rests   uint32
 	began   time.Duration // the meter's total then
 	took    time.Duration
-	samples []hook.Sample // once it is suspicious
+	samples []Sample // once it is suspicious
 }
 
 // add charges a tick to the holder, and returns its burst. The first tick is free, since most bursts

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hashtable"
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // DefaultMaxStall is the usual bound on stalls. docs/measurements.md says how it was chosen.
@@ -55,11 +54,12 @@ type stalls struct {
 	underLocks bool
 	unlocked   int64 // when the last stall under a lock ended
 	observe    func(Stall) (ended func())
+	mayBeLate  bool      // see [World.Requested]
 	drawn      bool      // the seed has chosen mix
 	mix        *stallMix // nil if the seed has no stalls
 
 	rt      rtStalls
-	arrived func(m *Machine, locked bool) (held bool) // see watchLines
+	arrived func(m *Machine, locked bool) (held bool) // see WatchLines
 	active  []*stall
 	budget  stallBudget
 	late    *lateWakeups            // nil until the first request to a server
@@ -73,8 +73,8 @@ type stall struct {
 	locked   bool // one of its goroutines holds a lock
 	process  *Process
 	held     []heldGoroutine
-	decision int       // index in decisions.made, if decisions are recorded
-	ended    [2]func() // of the simulator's observer and the test's
+	decision int    // index in decisions.made, if decisions are recorded
+	ended    func() // of the observer, or nil
 
 	// If woken is not 0, the stall ends margin after the process's counter reaches it.
 	woken  uint64
@@ -103,11 +103,11 @@ func (st *stall) hold(at *stallPoint) {
 func (w *World) SetMaxStall(d time.Duration) {
 	w.stalls.bound, w.stalls.everywhere, w.stalls.underLocks = min(d, DefaultLimit), true, true
 	w.machines[0].SetStalls(true)
-	hooks := hook.Of(w)
-	hooks.Requested, hooks.LengthenStalls = w.requested, w.lengthenStalls
-	hooks.StallFree = func(seed uint64) bool { return drawStallMix(NewStream(seed, "stalls"), true) == nil }
-	hooks.ObserveClock = func(read func()) { w.rt.readClock = read }
+	w.stalls.mayBeLate = true
 }
+
+// StallFree reports whether a seed has no stalls under [World.SetMaxStall], whatever the bound.
+func StallFree(seed uint64) bool { return drawStallMix(NewStream(seed, "stalls"), true) == nil }
 
 // SetStalls says whether goroutines of the machine may stall. Under some seeds none does. It is
 // called before Run or in kernel context.
@@ -227,10 +227,8 @@ func (w *World) beginStall(p *Process, d Decision, at *stallPoint, length stallL
 	if length.wakeups > 0 {
 		st.woken = p.rt.woken + length.wakeups
 	}
-	for i, observe := range [...]func(Stall) func(){hook.Of(w).ObserveStalls, s.observe} {
-		if observe != nil {
-			st.ended[i] = observe(Stall{at.moment, at.start, s.mix.whole, at.locked})
-		}
+	if s.observe != nil {
+		st.ended = s.observe(Stall{at.moment, at.start, s.mix.whole, at.locked})
 	}
 	if s.active = append(s.active, st); s.mix.whole {
 		clear(s.rt.masks[:]) // the other goroutines stop at any site
@@ -264,10 +262,8 @@ func (st *stall) Fire() {
 	if st.locked {
 		w.stalls.unlocked = w.rt.now
 	}
-	for _, ended := range st.ended {
-		if ended != nil {
-			ended()
-		}
+	if st.ended != nil {
+		st.ended()
 	}
 	if len(w.stalls.active) == 0 {
 		w.stalls.rt.masks = w.stalls.masks()

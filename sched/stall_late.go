@@ -30,10 +30,11 @@ type lateParty struct {
 	wakeups map[uint64]uint64 // by [lateWakeup.series]
 }
 
-// requested notes that the calling goroutine sends data to a server.
-func (w *World) requested(server *Machine) {
+// Requested notes that the calling goroutine sends data to a server. It has an effect only after
+// [World.SetMaxStall].
+func (w *World) Requested(server *Machine) {
 	s := &w.stalls
-	if s.mix == nil || s.mix.whole || !CurrentProcess().m.stalls {
+	if !s.mayBeLate || s.mix == nil || s.mix.whole || !CurrentProcess().m.stalls {
 		return
 	}
 	if s.late == nil {

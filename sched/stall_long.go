@@ -2,14 +2,14 @@ package sched
 
 import "time"
 
-// lengthenStalls raises the bound on stalls from now on, and reports whether the seed has any. It is
+// LengthenStalls raises the bound on stalls from now on, and reports whether the seed has any. It is
 // called in kernel context, while no goroutine is stalled.
 //
 // A failure that needs a long stall needs most of the budget at one place, which an ordinary mix
 // rarely leaves. So in half of the seeds, stalls begin at many sites and wait for a timer or packet,
 // which costs nothing where none is due. The others serve tests that compare readings of the clock:
 // they spend all credit at once.
-func (w *World) lengthenStalls(bound time.Duration) bool {
+func (w *World) LengthenStalls(bound time.Duration) bool {
 	s, m := &w.stalls, w.stalls.mix
 	if m == nil {
 		return false

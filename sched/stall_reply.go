@@ -41,8 +41,8 @@ const (
 	replySpacing  = stallSpacing / 4
 )
 
-// stallForReplies turns these stalls on or off, if the seed has them. It is called in kernel context.
-func (w *World) stallForReplies(on bool) {
+// StallForReplies turns these stalls on or off, if the seed has them. It is called in kernel context.
+func (w *World) StallForReplies(on bool) {
 	s := &w.stalls
 	if s.mix == nil || s.mix.whole || on == (s.replies != nil) {
 		return
@@ -58,9 +58,9 @@ func (w *World) stallForReplies(on bool) {
 	s.rt.masks = s.masks()
 }
 
-// sending notes that the calling goroutine is about to send a message to another machine, and
+// Sending notes that the calling goroutine is about to send a message to another machine, and
 // prolongs a stall on trial in its process.
-func (w *World) sending() {
+func (w *World) Sending() {
 	s := &w.stalls
 	if s.replies == nil {
 		return

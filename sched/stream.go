@@ -113,4 +113,4 @@ func (l Workload) Uint64() uint64 { return rtWork(uint64(l)) }
 
 // From sets the number of the calling goroutine's next draw, and returns what it was. So an
 // operation can draw the same, whatever was drawn before it. It applies to all workloads.
-func (Workload) From(n uint32) (was uint32) { return uint32(rtWorkFrom(uint64(n))) }
+func (Workload) From(n uint64) (was uint64) { return rtWorkFrom(n) }

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// maxTimeouts bounds the result of Machine.timeouts.
+// maxTimeouts bounds the result of Machine.Timeouts.
 const maxTimeouts = 16
 
-// timeouts returns the distinct times left on some queued events, the most recently set first, and
+// Timeouts returns the distinct times left on some queued events, the most recently set first, and
 // then on the machine's Go timers, the earliest first. It omits times beyond the world's limit.
-func (m *Machine) timeouts(events []*Event) []time.Duration {
+func (m *Machine) Timeouts(events []*Event) []time.Duration {
 	var list []time.Duration
 	add := func(when int64, most int) {
 		left := time.Duration(when - m.w.rt.now)

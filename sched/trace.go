@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A Step is one entry of a trace.
@@ -43,7 +41,6 @@ func (w *World) Record() {
 	w.trace = &Trace{known: map[[stackDepth]uintptr]int32{}, stacks: make([][stackDepth]uintptr, 1)}
 	w.trace.known[[stackDepth]uintptr{}] = 0
 	w.trace.names = w.nameOf
-	hook.Of(w).TracedStep = w.trace.step
 	w.rt.rec = make([]rtStep, traceBuffer)
 }
 
@@ -145,8 +142,8 @@ func (t *Trace) line(i int) string {
 	return strings.TrimSpace(fmt.Sprintf("%-14v host %s%s %v %s", at, host, g, s.Kind, what))
 }
 
-// step returns the line and the stack of a step.
-func (t *Trace) step(i int) (string, []uintptr) { return t.line(i), t.stack(t.Steps[i].stack) }
+// Step returns the line and the stack of a step.
+func (t *Trace) Step(i int) (string, []uintptr) { return t.line(i), t.stack(t.Steps[i].stack) }
 
 // stack returns a recorded stack, which may be empty.
 func (t *Trace) stack(id int32) []uintptr {

@@ -4,8 +4,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A Wait is a goroutine that waits for others, by a lock, a channel or a WaitGroup.
@@ -34,11 +32,6 @@ type User struct {
 func (w *World) NoteUses() {
 	w.notes = true
 	rtNoteUses(w.rt)
-}
-
-func (w *World) observeAccesses(o hook.AccessObserver) {
-	w.notes = true
-	rtObserveAccesses(w.rt, o)
 }
 
 // Waits returns the goroutines that wait for others, and for whom. It is called in kernel context.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cpu"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
@@ -79,8 +78,8 @@ func (d *watchdog) start(w *World) {
 	}
 	watchdogs.worlds[w] = true
 	d.memory = newMemoryGauge()
-	d.deadline = hook.Of(w).Deadline
-	d.limit = cmp.Or(slowdown*hook.Of(w).SpinLimit, d.limit)
+	d.deadline = w.Deadline
+	d.limit = cmp.Or(slowdown*w.SpinLimit, d.limit)
 	if watchdogs.stop == nil {
 		watchdogs.stop = make(chan bool)
 		// The ticker is made here: what package time initialises on first use must
@@ -163,7 +162,7 @@ func (d *watchdog) look(w *World) {
 	now, cpu := time.Now(), cpu.Own() //dst:ignore wallclock it watches real time
 	if !d.deadline.IsZero() && now.After(d.deadline) {
 		_, stack := w.sampleHolder()
-		w.Interrupt(&hook.OvertimeError{Stack: stack})
+		w.Interrupt(&OvertimeError{Stack: stack})
 	}
 	tick := min(now.Sub(d.looked), cpu-d.cpu)
 	d.stuck += tick
@@ -193,13 +192,13 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 		return
 	}
 	if sampled, stack := w.sampleHolder(); sampled == h {
-		b.samples = append(b.samples, hook.Sample{Stack: stack})
+		b.samples = append(b.samples, Sample{Stack: stack})
 	}
 	if stuck < d.limit {
 		return
 	}
 	e := &SpinError{machine: h.host, After: d.limit, Stack: allStacks()[h.goid], unpriced: h.unpriced}
-	e.excess = &hook.Excess{Samples: b.samples}
+	e.excess = &Excess{Samples: b.samples}
 	if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
 		e.grew = grew
 		e.excess.Memory = true
@@ -210,3 +209,10 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 	w.rt.spin = 1
 	w.rt.stop = 1
 }
+
+// An OvertimeError ends a run at its deadline in real time.
+type OvertimeError struct {
+	Stack []uintptr // of the goroutine that was running, if any
+}
+
+func (*OvertimeError) Error() string { return "the run is past its deadline" }

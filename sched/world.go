@@ -5,7 +5,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
@@ -26,6 +25,22 @@ const lastTime = 3 << 61
 // Its fields are used before Run, or by whoever holds the token, in kernel context. The
 // exceptions are what the watchdog looks at from outside: see there.
 type World struct {
+	Owner any // for whoever made the world
+
+	// These are set before Run.
+	Deadline   time.Time     // if not zero, the real time that ends the run
+	SpinLimit  time.Duration // if not 0, it replaces the CPU time after which a goroutine counts as spinning
+	Quirks     bool          // machines may have quirks
+	NoClauses  bool          // the observer needs no descriptions of faults; [World.Observe] resets it
+	Unrecorded bool          // the run may follow a plan, but nobody will ask for its decisions
+
+	// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
+	// unrecorded. Stalls must have ended.
+	Unplanned bool
+
+	WallOf  *Machine        // if not nil, new machines start with its wall time
+	Reaches func(now int64) // if not nil, it is called at each note, before each jump and at the end
+
 	seed     uint64
 	rt       *rtWorld // what package runtime works with
 	queue    eventQueue
@@ -60,7 +75,7 @@ type World struct {
 	script   *rtScript   // of the plan, or nil
 	stalls   stalls
 
-	worldHooks //nolint:unused // see its type
+	inspected Inspected // the latest result of a listing
 }
 
 // DefaultLimit is the virtual time after which a run is stopped.
@@ -76,21 +91,6 @@ func New(seed uint64) *World {
 	w.beginRush(Epoch)
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall
-	hook.Of(w).Timeouts, hook.Of(w).Inspector = (*Machine).timeouts, new(inspector)
-	hook.Of(w).StallForReplies, hook.Of(w).Sending = w.stallForReplies, w.sending
-	hook.Of(w).Deadlocked = (*World).deadlocked
-	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
-	hook.Of(w).WorkFrom = rtWorkFrom
-	hook.Of(w).Throttle = (*World).throttle
-	hook.Of(w).Unpriced = func(w *World) bool { return w.rt.unpriced }
-	hook.Of(w).ExcessOf = excessOf
-	hook.Of(w).WatchLines = (*World).watchLines
-	hook.Of(w).HoldCaller = (*World).holdCaller
-	hook.Of(w).ObserveAccesses = (*World).observeAccesses
-	hook.Of(w).MaxStall = (*World).maxStall
-	hook.Of(w).IsStalled = (*Machine).isStalled
-	hook.Of(w).StackHash = rtStackHash
-	hook.Of(w).StartLine = rtStartLine
 	w.NewMachine("").Boot()
 	return w
 }
@@ -184,10 +184,10 @@ func (w *World) note(kind Kind, host uint32, what uint64) {
 	w.reach(w.rt.now)
 }
 
-// reach reports a time to the hook for breakpoints.
+// reach reports a time to Reaches.
 func (w *World) reach(now int64) {
-	if reaches := hook.In(&w.worldHooks).Reaches; reaches != nil {
-		reaches(now)
+	if w.Reaches != nil {
+		w.Reaches(now)
 	}
 }
 
@@ -269,8 +269,8 @@ func (w *World) nextDue() int64 {
 	return next
 }
 
-// deadlocked reports whether the run will end in a deadlock, unless the event that is firing prevents it.
-func (w *World) deadlocked() bool {
+// Deadlocked reports whether the run will end in a deadlock, unless the event that is firing prevents it.
+func (w *World) Deadlocked() bool {
 	return w.rt.runnable == 0 && w.rt.nextEvent == never && rtNextTimer() == 0
 }
 

@@ -30,6 +30,15 @@ const (
 
 // A Disk is the file system of one host. It outlives the host's processes.
 type Disk struct {
+	// The exported fields are the simulator's own. It uses them in kernel context, and each may be nil.
+
+	Tap func(DiskEvent) // like the function of [Disk.Observe], which belongs to the test
+
+	// These select files and directories by their paths.
+	Undisturbed func(path string) bool // the faults of [Disk.Disturb] spare them
+	Spared      func(path string) bool // likewise, and no fault is aimed at them
+	WrittenBack func(path string) bool // they have been written back whenever the power fails
+
 	world  *sched.World
 	host   string
 	key    uint64 // of the random decisions about it
@@ -44,7 +53,7 @@ type Disk struct {
 	born   int64  // when it was made
 	given  *given // nil until something has run on the host
 
-	fallbacks uint64 // the number given last to an inode of the hook Fallback
+	fallbacks uint64 // the number given last to an inode of Kernel.Fallback
 
 	freeNumbers []uint64 // of deleted inodes, sorted
 	deleted     deletedFiles
@@ -74,9 +83,11 @@ type Disk struct {
 
 	programs map[string]*Inode // by name: see install
 
-	test  hooks
-	watch func(Class, time.Duration) // see Watch
-	privateHooks
+	kernel   Kernel                     // or nil
+	clockLag func() int64               // that of the kernel, or nil
+	observer func(DiskEvent)            // see Observe
+	deafTo   func(Kind) bool            // see Deafen
+	watch    func(Class, time.Duration) // see Watch
 }
 
 // New returns the disk of a new host: /dev with its devices, /etc, /proc,
@@ -86,15 +97,6 @@ func New(w *sched.World, host string) *Disk {
 	d := &Disk{world: w, host: host, key: sched.Thing(host).Key(), random: w.HostStream("rand", host), born: w.Now()}
 	d.metadataAge, d.dataAge = commitInterval, dirtyExpiry+flushInterval
 	d.system, d.postponed = make([]presetFill, 0, 4), make([]string, 0, 4)
-	d.own().Faulty, d.own().Install, d.own().Steady = d.failing, d.install, (*Inode).steady
-	d.own().FailSync = (*Inode).failSync
-	d.own().Repin = repin
-	d.own().FillsPage = (*Inode).fillsPage
-	d.own().Backed = (*Inode).backed
-	d.own().Files = d.storedFiles
-	d.own().Damage = d.damage
-	d.own().KeepGiven = (*Disk).keepGiven
-	d.own().Replace = (*Disk).replace
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2
@@ -146,7 +148,7 @@ func presetUsr(u *Inode) {
 func (n *Inode) showExecutables() {
 	var found map[string]*Inode
 	n.find = func(name string) *Inode {
-		if runs := n.disk.own().Runs; runs == nil || !runs(name) {
+		if n.disk.kernel == nil || !n.disk.kernel.Runs(name) {
 			return n.disk.programs[name]
 		}
 		if found[name] == nil {
@@ -170,8 +172,8 @@ func presetVar(v *Inode) {
 
 // now returns the timestamp for a change of a file.
 func (d *Disk) now() int64 {
-	if lag := d.own().ClockLag; lag != nil {
-		return d.exactNow() - lag()
+	if d.clockLag != nil {
+		return d.exactNow() - d.clockLag()
 	}
 	return d.exactNow()
 }
@@ -187,7 +189,7 @@ func (d *Disk) exactNow() int64 {
 // have the world's time.
 func (d *Disk) SetClock(now func() int64) {
 	d.clock = now
-	d.own().ClockLag = nil
+	d.clockLag = nil
 }
 
 func (d *Disk) newInode(kind Kind, mode uint32) *Inode {

@@ -88,7 +88,7 @@ func (d *Disk) SetFaults(f Faults, patterns ...string) {
 
 // Deafen makes fsync do nothing and succeed if deaf returns true for the kind of inode. It is not
 // undone by Heal: it stands for a flaw in the program, not for a fault of the disk.
-func (d *Disk) Deafen(deaf func(Kind) bool) { d.test.Deafen = deaf }
+func (d *Disk) Deafen(deaf func(Kind) bool) { d.deafTo = deaf }
 
 // Heal ends all faults of SetFaults. Data that the medium has lost stays lost.
 func (d *Disk) Heal() {
@@ -257,7 +257,7 @@ func (n *Inode) writeFault(b []byte, off int64) ([]byte, syscall.Errno) {
 	}
 	var fits int64
 	if n.disk.actsFull() {
-		fits = n.backed(off, int64(len(b)))
+		fits = n.Backed(off, int64(len(b)))
 	}
 	switch {
 	case fits == int64(len(b)) || !s.Chance(f.NoSpace):
@@ -458,4 +458,13 @@ func (d *Disk) reset() {
 	root.presets = append(root.presets, presetRoot)
 	d.postponed = nil
 	d.recount()
+}
+
+// deaf reports whether fsync ignores this kind of inode.
+func (d *Disk) deaf(k Kind) bool { return d.deafTo != nil && d.deafTo(k) }
+
+// isUndisturbed reports whether Undisturbed or Spared selects the inode.
+func (n *Inode) isUndisturbed() bool {
+	selects := func(f func(string) bool) bool { return f != nil && f(n.Where()) }
+	return selects(n.disk.Spared) || selects(n.disk.Undisturbed)
 }

@@ -14,8 +14,8 @@ type gift struct {
 	repeat       func() error
 }
 
-// keepGiven makes the present files the given ones.
-func (d *Disk) keepGiven() { d.given = &given{base: d.Snapshot()} }
+// KeepGiven makes the present files the given ones.
+func (d *Disk) KeepGiven() { d.given = &given{base: d.Snapshot()} }
 
 // give notes a call of the test, in place of an earlier one that it overrides.
 func (d *Disk) give(method, path string, repeat func() error) {
@@ -27,8 +27,8 @@ func (d *Disk) give(method, path string, repeat func() error) {
 	g.later = append(g.later, gift{method, path, repeat})
 }
 
-// replace leaves only the given files on a disk whose processes are gone.
-func (d *Disk) replace() {
+// Replace leaves only the given files on a disk whose processes are gone.
+func (d *Disk) Replace() {
 	d.off = false
 	g := d.given
 	if g == nil { // nothing has run on the host

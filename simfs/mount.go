@@ -95,9 +95,9 @@ func (n *Inode) newExternal(e External) *Inode {
 	return child
 }
 
-// install shows a file in /usr/local/bin, in place of an earlier one with the same name. The disk's
+// Install shows a file in /usr/local/bin, in place of an earlier one with the same name. The disk's
 // own entries take precedence. It is called in kernel context.
-func (d *Disk) install(program External) {
+func (d *Disk) Install(program External) {
 	defer d.noFaults()()
 	dir, errno := d.Lookup(d.root, "/usr/local/bin", true)
 	if errno != 0 {
@@ -140,7 +140,7 @@ func (d *Disk) MountMemory() {
 	}
 	m := New(d.world, d.host)
 	m.clock, m.owner, m.inodes, m.inMemory = d.clock, d.owner, firstInMemory, true
-	m.own().ClockLag = d.own().ClockLag
+	m.clockLag = d.clockLag
 	root := m.newInode(Directory, 0o1777)
 	root.parent, root.name, root.loaded = dev, "shm", true
 	m.root = d.root // for paths, which lead through the mount point

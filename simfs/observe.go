@@ -56,7 +56,7 @@ const (
 
 // Observe makes the disk call f, in kernel context, for everything that happens to the content of
 // regular files. F must not change anything.
-func (d *Disk) Observe(f func(DiskEvent)) { d.test.Observe = f }
+func (d *Disk) Observe(f func(DiskEvent)) { d.observer = f }
 
 func (n *Inode) tell(e DiskEvent) {
 	if n.disk.observed() && n.kind == Regular {
@@ -230,4 +230,15 @@ func (c *content) byteAt(off int64) byte {
 // injects is [sched.World.Injects] for a fault of this disk.
 func (d *Disk) injects(c sched.Class, predicate string) bool {
 	return d.world.Injects(c, func() string { return d.host + "'s disk " + predicate }, d.host)
+}
+
+func (d *Disk) observed() bool { return d.Tap != nil || d.observer != nil }
+
+func (d *Disk) observe(e DiskEvent) {
+	if d.Tap != nil {
+		d.Tap(e)
+	}
+	if d.observer != nil {
+		d.observer(e)
+	}
 }

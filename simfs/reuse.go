@@ -18,8 +18,8 @@ func (n *Inode) shownNumber() uint64 { return cmp.Or(n.reused, n.ino) }
 // the connections that it has accepted use its inode too.
 func (n *Inode) inUse() bool { return n.opens > 0 || n.pins > 0 || n.kind == Socket }
 
-// repin moves a use without a descriptor, such as a working directory. Either inode may be nil.
-func repin(from, to *Inode) {
+// Repin moves a use without a descriptor, such as a working directory. Either inode may be nil.
+func Repin(from, to *Inode) {
 	if to != nil {
 		to.pins++
 	}
@@ -34,7 +34,7 @@ func repin(from, to *Inode) {
 func (n *Inode) pinDirectory(dir *Inode) {
 	if !slices.Contains(n.pinned, dir) {
 		n.pinned = append(n.pinned, dir)
-		repin(nil, dir)
+		Repin(nil, dir)
 	}
 }
 
@@ -44,7 +44,7 @@ func (n *Inode) freeNumber() {
 		return
 	}
 	for _, dir := range n.pinned {
-		repin(dir, nil)
+		Repin(dir, nil)
 	}
 	n.pinned = nil
 
@@ -63,7 +63,7 @@ func (d *Disk) reuseNumber() uint64 {
 	if len(d.freeNumbers) == 0 || d.model == Any {
 		return 0
 	}
-	if reuses := d.own().ReusesInodes; reuses == nil || !reuses() {
+	if d.kernel == nil || !d.kernel.ReusesInodes() {
 		return 0
 	}
 	number := d.freeNumbers[0]

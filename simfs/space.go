@@ -42,9 +42,9 @@ func (d *Disk) room(c *content, off, n int64) int64 {
 	return n
 }
 
-// backed returns how many bytes at the start of a range have their blocks, so that writing them needs
+// Backed returns how many bytes at the start of a range have their blocks, so that writing them needs
 // no space.
-func (n *Inode) backed(off, length int64) int64 {
+func (n *Inode) Backed(off, length int64) int64 {
 	index := off / PageSize
 	for off >= 0 && index*PageSize-off < length && n.data.at(index) != nil {
 		index++

@@ -27,8 +27,8 @@ func (d *Disk) actsFull() bool {
 	return d.trouble != nil && d.trouble.NoSpace > 0
 }
 
-// failing reports whether the disk is full, or SetFaults has made it worse than slow.
-func (d *Disk) failing() bool {
+// Faulty reports whether the disk is full, or SetFaults has made it worse than slow.
+func (d *Disk) Faulty() bool {
 	for _, r := range d.rules {
 		f := r.faults
 		f.ReadLatency, f.WriteLatency, f.SyncLatency, f.MetadataLatency = nil, nil, nil, nil

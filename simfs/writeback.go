@@ -78,3 +78,17 @@ func (d *Disk) pullStores(to int64) {
 		}
 	}
 }
+
+// writeBackSelected makes the inodes durable that WrittenBack selects.
+func (d *Disk) writeBackSelected() {
+	selects := d.WrittenBack
+	if selects == nil {
+		return
+	}
+	for _, n := range d.all() {
+		if (n.kind == Regular || n.kind == Directory) && n.external == nil && selects(n.Where()) {
+			n.sync(false)
+			n.tell(DiskEvent{What: Synced})
+		}
+	}
+}

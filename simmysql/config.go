@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
 	"github.com/dstkit/dst/internal/server/mysql"
@@ -40,7 +39,7 @@ type config struct {
 // newConfig reads the real machine. It does so in kernel context, where that takes no part in the run.
 func newConfig(h *dst.Host, opts Options) (c *config, err error) {
 	c = &config{user: cmp.Or(opts.User, root), database: cmp.Or(opts.Database, "test"), buildHost: anyHost}
-	c.template = hook.Of(&opts).Template
+	c.template = opts.Tool.Template
 	if c.setup, err = server.NewSetup(h, opts.Setup, opts.SetupEnv); err != nil {
 		return nil, err
 	} else if c.setup != nil { // its arguments may have the name
@@ -51,7 +50,7 @@ func newConfig(h *dst.Host, opts Options) (c *config, err error) {
 	if c.Installation, err = mysql.Find(opts.Bin); err != nil {
 		return nil, err
 	}
-	c.LargeLog = hook.Of(&opts).LargeLog
+	c.LargeLog = opts.Tool.LargeLog
 	if err = c.readSettings(opts.Settings); err != nil {
 		return nil, err
 	}

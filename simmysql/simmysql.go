@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 )
@@ -75,10 +75,8 @@ type Options struct {
 	// variables, as in "DSN=$DATABASE_DSN&multiStatements=true".
 	SetupEnv []string
 
-	privateOptions //nolint:unused // hook.Of reaches it through a promoted method
+	Tool mysql.Options // for the dst command; a test leaves it zero
 }
-
-type privateOptions = hook.Private[mysql.Options] //nolint:unused // see its field
 
 // DataDir is the server's data directory on the host's disk.
 const DataDir = "/var/lib/mysql"
@@ -202,7 +200,7 @@ func (s *Server) boot() {
 	// After a failed write to its Aria log, MariaDB may hang in its shutdown, or never start again.
 	server.Spare(s.Host, DataDir+"/aria_log")
 	server.ExplainExits(s.Host, mysql.Problem)
-	server.EndSessionsWith(s.Host, s.config.port, func(client hook.Session) bool {
+	server.EndSessionsWith(s.Host, s.config.port, func(client descriptor.Session) bool {
 		mysql.Kill(s.Host, client)
 		return true
 	})

@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -16,19 +15,21 @@ type Connection struct {
 	Client, Server         string         // the host that dialed, and the host that it dialed
 	ClientAddr, ServerAddr netip.AddrPort // as the client sees them
 
+	// These are the simulator's own.
+	Owner any      // for whoever follows its messages, so that both are freed together
+	Unix  Resetter // the client's end if it is a Unix socket, which only the kernel knows; or nil
+
 	client, server *TCP    // server is nil until the SYN has arrived
 	verdict        Verdict // on every segment: Pass, Drop or Reject
 	rule           string  // identifies the fault in packet events
 
 	truncated *truncation // or nil
-
-	connectionHooks //nolint:unused // see its type
 }
 
 // newConnection returns the connection that t is opening, or nil if it leads to no other host.
 func (t *TCP) newConnection() *Connection {
 	server := t.s.n.byAddr(t.remote.Addr())
-	if t.route.local && t.s.n.own().Loopback {
+	if t.route.local && t.s.n.Loopback {
 		server = t.s
 	} else if server == nil || t.route.path == nil {
 		return nil
@@ -100,11 +101,11 @@ func (c *Connection) Reset() {
 	}
 }
 
-// resetClient resets the connection as if an RST had just reached the client, whose unread data is
+// ResetClient resets the connection as if an RST had just reached the client, whose unread data is
 // lost. It reports whether the fault took place.
-func (c *Connection) resetClient() bool {
-	if unix := hook.In(&c.connectionHooks).Unix; unix != nil {
-		return unix.Reset()
+func (c *Connection) ResetClient() bool {
+	if c.Unix != nil {
+		return c.Unix.Reset()
 	}
 	t := c.client
 	if !c.usedBy(t) || !c.inject("was reset") {
@@ -140,9 +141,8 @@ func (c *Connection) sever(v Verdict, predicate string) bool {
 	if !c.inject(predicate) {
 		return false
 	}
-	if c.verdict = v; c.client.s.n.own().Silenced != nil {
-		c.client.s.n.own().Silenced(c)
-	}
+	c.verdict = v
+	c.client.s.n.observer.Silenced(c)
 	return true
 }
 
@@ -157,7 +157,7 @@ func (c *Connection) inject(predicate string) bool {
 	}
 	n.broken++
 	c.rule = fmt.Sprint("broken connection ", n.broken)
-	n.ruleAdded(c.rule)
+	n.observer.RuleAdded(c.rule)
 	n.fault(faultConnection, c.client.s, n.byName[c.Server])
 	n.tell("%s", clause)
 	return true
@@ -174,17 +174,5 @@ func (p *path) intercept(d *Datagram) bool {
 	return true
 }
 
-// A Transfer is a UDP datagram, or a TCP segment with data or SYN, that leaves or reaches a host.
-type Transfer struct {
-	Host       string
-	Received   bool        // false if Host sends it
-	Payload    []byte      // valid during the call
-	Connection *Connection // nil for UDP
-}
-
-// transfer reports a packet to Network.Transferred.
-func (n *Network) transfer(s *Stack, d *Datagram, received bool) {
-	if d.proto == protoUDP || d.proto == protoTCP && (len(d.Payload) > 0 || d.seg.flags&flagSYN != 0) {
-		n.Transferred(Transfer{Host: s.name, Received: received, Payload: d.Payload, Connection: d.connection()})
-	}
-}
+// A Resetter breaks a connection, and reports whether the fault took place.
+type Resetter interface{ Reset() bool }

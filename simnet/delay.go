@@ -15,9 +15,9 @@ type holdup struct {
 	event  sched.Event // its end
 }
 
-// delay holds back what is written in one direction during the next d. If that direction is delayed
+// Delay holds back what is written in one direction during the next d. If that direction is delayed
 // already, the later of the two ends applies.
-func (c *Connection) delay(fromClient bool, d time.Duration) {
+func (c *Connection) Delay(fromClient bool, d time.Duration) {
 	t, _ := c.ends(fromClient)
 	if d <= 0 || !c.usedBy(t) {
 		return
@@ -26,9 +26,7 @@ func (c *Connection) delay(fromClient bool, d time.Duration) {
 		return
 	}
 	n := t.s.n
-	if f := n.own().Delayed; f != nil {
-		f(t.local, t.remote, d)
-	}
+	n.observer.Delayed(t.local, t.remote, d)
 	i := slices.IndexFunc(n.delays, func(y *holdup) bool { return y.sender == t })
 	if i < 0 {
 		i, n.delays = len(n.delays), append(n.delays, &holdup{sender: t})

@@ -13,7 +13,7 @@ func TestDelay(t *testing.T) {
 		x, y := l.conn()
 		y.SetNoDelay(true)
 		l.sends(y, "early")
-		l.own().Delay(x.conn, false, d)
+		x.conn.Delay(false, d)
 		l.sends(y, "one ")
 		l.sends(x, "ping")
 		l.wait(latency)
@@ -37,7 +37,7 @@ func TestDelayResendsEarlierData(t *testing.T) {
 	l.Cut("a", "b")
 	l.sends(x, "lost")
 	l.Mend("a", "b")
-	l.own().Delay(x.conn, true, time.Minute)
+	x.conn.Delay(true, time.Minute)
 	l.sends(x, "late")
 	l.wait(time.Second)
 	l.gets(y, "lost", again)
@@ -46,17 +46,17 @@ func TestDelayResendsEarlierData(t *testing.T) {
 func TestHealEndsDelay(t *testing.T) {
 	l := newLAN(t, 1, "a", "b")
 	x, y := l.conn()
-	l.own().Delay(x.conn, true, time.Minute)
-	l.own().Delay(x.conn, true, time.Second) // does not shorten it
+	x.conn.Delay(true, time.Minute)
+	x.conn.Delay(true, time.Second) // does not shorten it
 	l.sends(x, "late")
 	l.wait(2 * time.Second)
 	l.gets(y, "", again)
-	if !l.faulty() {
+	if !l.Faulty() {
 		t.Error("the network is not faulty during a delay")
 	}
 	l.Heal()
 	l.gets(y, "late", again)
-	if l.faulty() {
+	if l.Faulty() {
 		t.Error("the network is faulty after Heal")
 	}
 }

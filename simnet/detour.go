@@ -1,13 +1,34 @@
 package simnet
 
 import (
+	"net/netip"
 	"time"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
+// A Detour makes a datagram arrive late, twice or never. Later datagrams overtake a late one.
+type Detour struct {
+	Late  time.Duration // added to the time that the datagram takes
+	Twice bool          // the datagram is on time, and Late applies to a copy
+	Lost  bool
+
+	Orderly bool   // on a link that keeps the order of packets, later ones wait instead
+	Rule    string // the name under which observers see its effect, or ""
+}
+
+// A Flow is the source and the destination of a datagram.
+type Flow struct{ From, To netip.AddrPort }
+
+// A Courier takes over the datagrams that a host sends to itself.
+type Courier interface {
+	// Carry is called on the sending goroutine. Each call of deliver, now or later, delivers a copy.
+	Carry(f Flow, payload []byte, deliver func())
+
+	// Read is called on a goroutine that reads a datagram.
+	Read(Flow)
+}
+
 // noteDetour records the effect of a datagram's detour, and removes that from the datagram.
-func (n *Network) noteDetour(from, to *Stack, d *Datagram) *hook.Detour {
+func (n *Network) noteDetour(from, to *Stack, d *Datagram) *Detour {
 	detour, verb := d.detour, RuleDelayed
 	if detour.Lost {
 		verb = RuleDropped
@@ -39,7 +60,7 @@ func (s *Stack) loopBack(d *Datagram) {
 	switch {
 	case d.detour != nil:
 		s.divert(d)
-	case s.n.own().Courier != nil:
+	case s.n.Courier != nil:
 		s.handOver(d)
 	default:
 		s.input(d)
@@ -49,7 +70,7 @@ func (s *Stack) loopBack(d *Datagram) {
 // handOver passes a datagram to the courier. That may keep it, so it does not return to the pool.
 func (s *Stack) handOver(d *Datagram) {
 	n, delivered := s.n, false
-	n.own().Courier.Carry(hook.Flow{From: d.src, To: d.dst}, d.Payload, func() {
+	n.Courier.Carry(Flow{From: d.src, To: d.dst}, d.Payload, func() {
 		if delivered {
 			n.note(Duplicated, s, s, d)
 		}

@@ -3,17 +3,15 @@ package simnet
 import (
 	"testing"
 	"time"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 func TestDetour(t *testing.T) {
-	late, twice := hook.Detour{Late: time.Second}, hook.Detour{Late: time.Second, Twice: true}
-	orderly, inOrder := hook.Detour{Late: time.Second, Orderly: true}, Link{Latency: Constant(time.Millisecond), InOrder: true}
+	late, twice := Detour{Late: time.Second}, Detour{Late: time.Second, Twice: true}
+	orderly, inOrder := Detour{Late: time.Second, Orderly: true}, Link{Latency: Constant(time.Millisecond), InOrder: true}
 	for _, c := range []struct {
 		name, to     string
 		link         Link
-		detour       hook.Detour
+		detour       Detour
 		first, later []string
 	}{
 		{"late", "b", Link{}, late, []string{"2"}, []string{"1"}},
@@ -22,14 +20,14 @@ func TestDetour(t *testing.T) {
 		{"orderly", "b", Link{Latency: Constant(time.Millisecond)}, orderly, []string{"2"}, []string{"1"}},
 		{"orderly on a perfect link", "b", Link{}, orderly, nil, []string{"1", "2"}},
 		{"orderly on an ordered link", "b", inOrder, orderly, nil, []string{"1", "2"}},
-		{"lost", "b", Link{}, hook.Detour{Lost: true}, []string{"2"}, nil},
-		{"lost within a host", "a", Link{}, hook.Detour{Lost: true}, []string{"2"}, nil},
+		{"lost", "b", Link{}, Detour{Lost: true}, []string{"2"}, nil},
+		{"lost within a host", "a", Link{}, Detour{Lost: true}, []string{"2"}, nil},
 		{"late within a host", "a", Link{}, late, []string{"2"}, []string{"1"}},
 		{"twice within a host", "a", Link{}, twice, []string{"1", "2"}, []string{"1"}},
 	} {
 		l := newLAN(t, 1, "a", "b")
 		l.SetDefault(c.link)
-		l.own().Detour = &c.detour
+		l.Detour = &c.detour
 		l.send("a", c.to, "1")
 		l.send("a", c.to, "2")
 		l.wait(time.Second - 1)

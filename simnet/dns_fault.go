@@ -170,8 +170,8 @@ func (d *DNS) fault(host string, q dnsQuestion) *DNSFault {
 	return nil
 }
 
-// respond answers one query of a host. A nil answer is silence.
-func (d *DNS) respond(query []byte, host string, tcp bool) (answer []byte, delay time.Duration) {
+// Respond answers one query of a host. A nil answer is silence.
+func (d *DNS) Respond(query []byte, host string, tcp bool) (answer []byte, delay time.Duration) {
 	d.counters.Queries++
 	if tcp {
 		d.counters.TCP++
@@ -209,7 +209,7 @@ func (d *DNS) respond(query []byte, host string, tcp bool) (answer []byte, delay
 		a.code(answerCodes[kind])
 	default:
 		a.resolve(d.records())
-		if unknown := d.n.own().Unknown; unknown != nil && a.flags&0xf == rcodeNXDomain {
+		if unknown := d.n.Unknown; unknown != nil && a.flags&0xf == rcodeNXDomain {
 			unknown(host, q.name.fold().String())
 		}
 	}

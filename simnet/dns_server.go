@@ -80,7 +80,7 @@ func (s *server) Fire() {
 			continue // of a socket that is not connected: none
 		}
 		from := p.From
-		answer, delay := s.d.respond(p.Payload, s.host(from), false)
+		answer, delay := s.d.Respond(p.Payload, s.host(from), false)
 		p.Release()
 		s.later(answer, delay, func() { s.udp.Send(answer, from, nil) })
 	}
@@ -194,7 +194,7 @@ func (c *dnsConn) serve() {
 		if len(c.in) < 2+size {
 			break
 		}
-		answer, delay := c.s.d.respond(c.in[2:2+size], c.host, true)
+		answer, delay := c.s.d.Respond(c.in[2:2+size], c.host, true)
 		c.in = c.in[2+size:]
 		if answer == nil {
 			continue

@@ -90,8 +90,8 @@ func (n *Network) SetLinkOneWay(from, to string, l Link) {
 	n.tell("link %s > %s %v", from, to, l)
 }
 
-// setZoneLink is like SetLink, but is no fault, and leaves the other links to the defaults of Chaos.
-func (n *Network) setZoneLink(a, b *Stack, l Link) {
+// SetZoneLink is like SetLink, but is no fault, and leaves the other links to the defaults of Chaos.
+func (n *Network) SetZoneLink(a, b *Stack, l Link) {
 	l.check("SetZoneLink")
 	n.linked("SetZoneLink", a, b)
 	wasSet := n.linkSet

@@ -147,7 +147,7 @@ type path struct {
 	flapped     bool // down just now, by Flap
 	hold        bool // by Hold
 	clear       bool // none of these
-	told        bool // Network.Severed was last called with: not clear
+	told        bool // FaultObserver.Severed was last called with: not clear
 	instant     bool // the link is perfect
 	plain       bool // instant, and there is no rule and no line of a host: the fast path
 
@@ -218,15 +218,12 @@ func (p *path) transmit(d *Datagram) {
 	n := p.n
 	n.note(Sent, p.from, p.to, d)
 	n.ruling = "" // set for the RST of Connection.Reset
-	if n.Transferred != nil {
-		n.transfer(p.from, d, false)
-	}
 	if !p.clear && p.severed() || d.severed {
 		p.drop(&p.c.Cut, CutOff, d)
 		return
 	}
 	p.noteRally(d)
-	if p.plain && !n.mayRepeat() && d.detour == nil {
+	if p.plain && n.Twice == nil && d.detour == nil {
 		p.schedule(d, 0, false)
 		return
 	}
@@ -236,7 +233,7 @@ func (p *path) transmit(d *Datagram) {
 			return
 		}
 	}
-	if n.own().Instant {
+	if n.Instant {
 		p.schedule(d, 0, false)
 		return
 	}
@@ -405,9 +402,6 @@ func (p *path) arrive(d *Datagram) {
 		p.newest = d.order
 	}
 	p.n.note(Delivered, p.from, p.to, d)
-	if p.n.Transferred != nil {
-		p.n.transfer(p.to, d, true)
-	}
 	d.path = nil
 	if p.to.gateway != nil {
 		p.to.gateway.forward(d, p.from)

@@ -5,9 +5,9 @@ import (
 	"net/netip"
 )
 
-// move gives a host without processes addresses that no host has had. They come from the end of the
+// Move gives a host without processes addresses that no host has had. They come from the end of the
 // range, so hosts that are declared later still get theirs in order.
-func (s *Stack) move() {
+func (s *Stack) Move() {
 	n := s.n
 	i := maxHosts - 1 - len(n.moved)
 	if i < len(n.stacks) {

@@ -11,7 +11,7 @@ import (
 func (l *lan) reschedule(host string) {
 	s := l.Lookup(host)
 	s.Reset()
-	l.own().Move(s)
+	s.Move()
 	l.socks[host] = l.bind(host, inet4any, 7)
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -29,41 +28,47 @@ const (
 // ([New], AddHost, Lookup and all methods of [Stack], [UDP] and [TCP]) are for the
 // simulated kernel and are called in kernel context.
 //
-// The function fields belong to the test. Setting or clearing them does not affect dst's reports or
-// Chaos.
+// The fields up to WmemMax belong to the test. Setting or clearing its functions does not affect dst's
+// reports or Chaos.
 type Network struct {
 	// Trace, if set, is called for everything that happens to a packet. It runs
 	// in kernel context and must not call the network. It changes nothing.
 	Trace func(PacketEvent)
 
 	// Observe, if set, is called for packets like Trace, but its events also have the packets'
-	// numbers and payloads. Severed, if set, is called when packets can no longer get from one
-	// host to another, or can again.
+	// numbers and payloads.
 	Observe func(PacketEvent)
-	Severed func(from, to string, severed bool)
 
 	// ObserveStream, if set, is called as TCP sockets connect, send and receive. Like Trace, it
 	// runs in kernel context and must not call the network.
 	ObserveStream func(StreamEvent)
 
-	// Told, if set, is called for each link and fault that the test asks for, with a
-	// line such as "cut a > b". The line may be formatted later: the arguments
-	// do not change. It runs in kernel context and changes nothing.
-	Told func(format string, args ...any)
-
-	// RuleAdded, if set, is called in kernel context with the name of each new rule.
-	RuleAdded func(name string)
-
-	// Transferred, if set, is called in kernel context as hosts send and receive packets, and must
-	// not change the network.
-	Transferred func(Transfer)
-
-	// Twice, if set, is asked for each datagram whether it arrives twice.
-	Twice func() bool
-
 	RmemMax int // net.core.rmem_max: the cap on SO_RCVBUF
 	WmemMax int // net.core.wmem_max: the cap on SO_SNDBUF
 
+	// The other fields are the simulator's own. It uses them in kernel context, and each function may be nil.
+
+	PacketTap func(PacketEvent) // like Observe
+	StreamTap func(StreamEvent) // like ObserveStream
+
+	// Told is called for each link and fault that the test asks for, with a line such as "cut a > b". The
+	// line may be formatted later: the arguments do not change.
+	Told  func(format string, args ...any)
+	Muted bool // suppresses Told, during changes that the test has not requested
+
+	Twice    func() bool             // is asked for each datagram whether it arrives twice
+	Unknown  func(host, name string) // is called when the name server has no record of a name
+	Scripted func(host string) bool  // reports whether the test's own code runs on a host, which makes no [Rally]
+
+	Rally   Rally   // the longest so far, or zero
+	Instant bool    // links neither delay nor lose packets
+	Detour  *Detour // applies to the next datagram that a socket sends, which clears it
+
+	// These let faults hit the traffic within a host.
+	Loopback bool    // connections within a host and on Unix sockets have a [Connection] too
+	Courier  Courier // or nil
+
+	observer         FaultObserver
 	w                *sched.World
 	net              *sched.Stream // latency, loss and so on; ephemeral ports
 	stacks           []*Stack      // hosts and NATs, in order of declaration
@@ -96,22 +101,19 @@ type Network struct {
 
 	etcHosts   []byte // what EtcHosts returns …
 	etcHostsOf int    // … for so many hosts
-
-	privateHooks
 }
 
 // New returns a network without hosts, whose links are perfect.
 func New(w *sched.World) *Network {
-	n := &Network{
-		w:       w,
-		net:     w.Stream("net"),
-		byName:  map[string]*Stack{},
-		RmemMax: defaultRmem,
-		WmemMax: defaultWmem,
-		gen:     1,
+	return &Network{
+		observer: unobserved{},
+		w:        w,
+		net:      w.Stream("net"),
+		byName:   map[string]*Stack{},
+		RmemMax:  defaultRmem,
+		WmemMax:  defaultWmem,
+		gen:      1,
 	}
-	n.setHooks()
-	return n
 }
 
 const (
@@ -313,7 +315,7 @@ func (n *Network) tellPacket(what Verb, from, to *Stack, p *Datagram) {
 			e.Stream, e.Offset = t.iss, p.seg.seq-t.iss-1
 		}
 	}
-	hook.Call(n.own().Observe, n.Observe, e)
+	show(n.PacketTap, n.Observe, e)
 }
 
 func (n *Network) event(what Verb, from, to *Stack, p *Datagram) PacketEvent {

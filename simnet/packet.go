@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -53,7 +52,7 @@ type packetFlags struct {
 	answer   bool // made by a rule that rejected a packet: rules do not apply to it
 	again    bool // a further copy of a broadcast; the sender sent one packet
 
-	detour *hook.Detour // until the first link has applied it, or nil
+	detour *Detour // until the first link has applied it, or nil
 }
 
 // proto is what a packet carries.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -18,6 +17,17 @@ const (
 	rallyPause    = time.Millisecond       // the shortest that counts as a backoff
 )
 
+// A Rally is a series of round trips in which two hosts hardly pause.
+type Rally struct {
+	Client, Server string
+	Start, End     time.Duration // since the world began
+	RoundTrips     uint64
+
+	// At this time and step the rally was well under way, and at least half of it was to come.
+	At   time.Duration
+	Step uint64
+}
+
 // An exchange follows the packets of two hosts. The paths in both directions share it.
 type exchange struct {
 	latest *path  // of the latest request or response
@@ -26,9 +36,9 @@ type exchange struct {
 	rally  rally
 }
 
-// A rally is the state of the latest [hook.Rally] of an exchange.
+// A rally is the state of the latest [Rally] of an exchange.
 type rally struct {
-	hook.Rally
+	Rally
 	scripted bool          // the client runs the test's own code
 	pauses   uint64        // during which no packet was on its way
 	idle     time.Duration // their sum
@@ -56,7 +66,7 @@ func (p *path) noteRally(d *Datagram) {
 		r.burst = 0
 	}
 	if r.isOver(now) {
-		*r = rally{Rally: hook.Rally{Client: p.from.name, Server: p.to.name, Start: now}}
+		*r = rally{Rally: Rally{Client: p.from.name, Server: p.to.name, Start: now}}
 	}
 	r.End = now
 	onlyAcknowledges := d.proto == protoTCP && len(d.Payload) == 0 && d.seg.flags&(flagSYN|flagRST) == 0
@@ -72,7 +82,6 @@ func (p *path) noteRally(d *Datagram) {
 
 // addRoundTrip counts a round trip on a connection, which is nil for UDP.
 func (r *rally) addRoundTrip(n *Network, c *Connection) {
-	own := n.own()
 	r.RoundTrips++
 	r.burst++
 	if r.RoundTrips <= rallyTrips/2 && c != nil {
@@ -81,17 +90,17 @@ func (r *rally) addRoundTrip(n *Network, c *Connection) {
 	if r.RoundTrips == rallyTrips/2 {
 		r.At = r.End
 		r.Step = n.w.Steps()
-		r.scripted = own.Scripted != nil && own.Scripted(r.Client)
+		r.scripted = n.Scripted != nil && n.Scripted(r.Client)
 	}
 	counts := r.RoundTrips >= rallyTrips && r.End-r.Start >= rallyTime && !r.scripted
 	isTail := r.burst < tripsPerPause // heartbeats may follow it for a long time
-	if counts && !isTail && r.RoundTrips > own.Rally.RoundTrips {
-		own.Rally = r.Rally
+	if counts && !isTail && r.RoundTrips > n.Rally.RoundTrips {
+		n.Rally = r.Rally
 	}
 }
 
-// roundTrips returns how many round trips two hosts have made.
-func (n *Network) roundTrips(a, b string) uint64 {
+// RoundTrips returns how many round trips two hosts have made.
+func (n *Network) RoundTrips(a, b string) uint64 {
 	for _, p := range n.paths {
 		if p.from.name == a && p.to.name == b && p.exchange != nil {
 			return p.exchange.turns / 2

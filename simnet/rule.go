@@ -152,13 +152,14 @@ func (n *Network) addRule(call string, a *activeRule) {
 		panic(fmt.Sprintf("simnet: %s: there is a rule %q already; remove it first", call, a.name))
 	}
 	a.omitted = !n.w.Injects(sched.ClassLink, func() string { return fmt.Sprintf("the test added the network rule %q", a.name) })
-	n.ruleAdded(a.name)
+	n.observer.RuleAdded(a.name)
 	n.rules = append(n.rules, a)
 	n.refresh()
 	n.fault(faultRule, a.from, a.to)
 }
 
-func (n *Network) labelRule(name, label string) { n.rule(name).label = label }
+// LabelRule gives a rule another name in the log. It is called in kernel context.
+func (n *Network) LabelRule(name, label string) { n.rule(name).label = label }
 
 // RemoveRule removes a rule. Packets under way keep their fate.
 func (n *Network) RemoveRule(name string) {

@@ -24,8 +24,8 @@ func (s *Stack) Reaches(to *Stack) bool {
 	return p == nil || !p.severed()
 }
 
-// faulty reports whether any fault that Heal would end is in effect.
-func (n *Network) faulty() bool {
+// Faulty reports whether any fault that Heal would end is in effect.
+func (n *Network) Faulty() bool {
 	return len(n.rules) > 0 || len(n.flaps) > 0 || len(n.delays) > 0 ||
 		n.dns != nil && (len(n.dns.faults) > 0 || n.dns.server.udp == nil) ||
 		slices.ContainsFunc(n.stacks, func(s *Stack) bool { return s.down || s.alone }) ||

@@ -2,8 +2,6 @@ package simnet
 
 import (
 	"net/netip"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A StreamVerb is the kind of a [StreamEvent].
@@ -48,5 +46,5 @@ func (t *TCP) observeWrite(size int, more bool) {
 
 func (t *TCP) observe(e StreamEvent) {
 	e.Time, e.Stream, e.Host, e.Local, e.Remote = t.s.now(), t.iss, t.s.name, t.local, t.remote
-	hook.Call(t.s.n.own().ObserveStream, t.s.n.ObserveStream, e)
+	show(t.s.n.StreamTap, t.s.n.ObserveStream, e)
 }

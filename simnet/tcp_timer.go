@@ -16,7 +16,7 @@ const (
 	ackRetries   = 5 // net.ipv4.tcp_synack_retries: after 63 s
 	probeRetries = 15
 	orphanProbes = 8
-	giveUp       = 924600 * time.Millisecond // 15 retransmissions from the smallest RTO: net.ipv4.tcp_retries2
+	GiveUp       = 924600 * time.Millisecond // 15 retransmissions from the smallest RTO: net.ipv4.tcp_retries2
 	orphanGiveUp = 102200 * time.Millisecond // 8 of them
 	delayedAck   = 40 * time.Millisecond
 	timeWaitTime = time.Minute
@@ -131,7 +131,7 @@ func (t *TCP) timeout() {
 	case t.closed:
 		expired = elapsed >= int64(orphanGiveUp)
 	default:
-		expired = elapsed >= int64(giveUp)
+		expired = elapsed >= int64(GiveUp)
 	}
 	if expired {
 		t.done(t.timedOut())

@@ -18,9 +18,9 @@ func (c *Connection) ends(fromClient bool) (sender, receiver *TCP) {
 	return c.server, c.client
 }
 
-// truncate ends one direction cleanly after keep more bytes, which must be fewer than the sender is
+// Truncate ends one direction cleanly after keep more bytes, which must be fewer than the sender is
 // about to write. The sender then reads EOF too, and whatever either end sends later is reset.
-func (c *Connection) truncate(fromClient bool, keep int) {
+func (c *Connection) Truncate(fromClient bool, keep int) {
 	sender, receiver := c.ends(fromClient)
 	if !c.usedBy(sender) || receiver == nil {
 		return
@@ -36,9 +36,7 @@ func (c *Connection) truncate(fromClient bool, keep int) {
 		return
 	}
 	c.truncated = &truncation{sender, receiver, sender.base + int64(sender.blen+keep)}
-	if f := sender.s.n.own().Truncated; f != nil {
-		f(sender.local, sender.remote)
-	}
+	sender.s.n.observer.Truncated(sender.local, sender.remote)
 }
 
 // proxy rewrites a segment of a truncated connection that has reached its host. It reports whether

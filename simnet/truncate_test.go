@@ -26,7 +26,7 @@ func TestTruncate(t *testing.T) {
 	x, y := l.conn()
 	c := l.Connections("a", "b")[0]
 	l.sends(y, "hello\n")
-	l.own().Truncate(c, false, 7)
+	c.Truncate(false, 7)
 	if want := "a connection from a to b:80 was closed after 7 bytes of a message"; c.Open() || len(log) != 1 || log[0] != want {
 		t.Fatalf("open: %v, log: %q; want false and %q", c.Open(), log, want)
 	}
@@ -72,7 +72,7 @@ func truncateAtRandom(t *testing.T, seed uint64) {
 	if r.IntN(4) == 0 {
 		l.ok("shutdown", receiver.Shutdown(false, true))
 	}
-	l.own().Truncate(c, fromClient, keep)
+	c.Truncate(fromClient, keep)
 	l.sends(sender, message)
 	if closes {
 		sender.Close()

@@ -3,8 +3,6 @@ package simnet
 import (
 	"net/netip"
 	"syscall"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A UDP is one UDP socket. Its methods are what the system calls of that name
@@ -387,8 +385,8 @@ func (u *UDP) Recv(peek bool) (*Datagram, syscall.Errno) {
 		}
 		d.next = nil
 		u.rmem -= d.truesize
-		if c := u.s.n.own().Courier; c != nil {
-			c.Read(hook.Flow{From: d.src, To: d.dst})
+		if c := u.s.n.Courier; c != nil {
+			c.Read(Flow{From: d.src, To: d.dst})
 		}
 	}
 	return d, 0

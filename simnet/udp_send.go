@@ -102,8 +102,8 @@ func (u *UDP) launch(r *way, payload []byte, c *Control, burst uint64) {
 	p.dst = r.dst
 	p.Interface = r.ifindex
 	u.setHeader(p, c)
-	if own := n.own(); own.Detour != nil {
-		p.detour, own.Detour = own.Detour, nil
+	if n.Detour != nil {
+		p.detour, n.Detour = n.Detour, nil
 	}
 	switch {
 	case r.cast != unicast:

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
@@ -37,7 +36,7 @@ func newCluster(h *dst.Host, opts Options) (*cluster, error) {
 		return nil, err
 	}
 	c := &cluster{bin: filepath.Dir(program)}
-	c.template = hook.Of(&opts).Template
+	c.template = opts.Tool.Template
 	if c.settings, err = newSettings(opts.Settings); err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/postgres"
 )
@@ -80,10 +80,8 @@ type Options struct {
 	// variables, as in "DSN=$DATABASE_URL".
 	SetupEnv []string
 
-	privateOptions //nolint:unused // hook.Of reaches it through a promoted method
+	Tool postgres.Options // for the dst command; a test leaves it zero
 }
-
-type privateOptions = hook.Private[postgres.Options] //nolint:unused // see its field
 
 // DataDir is the server's data directory on the host's disk.
 const DataDir = "/var/lib/postgresql/data"
@@ -188,7 +186,7 @@ func (s *Server) boot() {
 }
 
 // terminateBackend sends the signal that pg_terminate_backend sends.
-func terminateBackend(s hook.Session) bool {
+func terminateBackend(s descriptor.Session) bool {
 	if s.Signal == nil { // the postmaster has not forked the backend yet
 		return false
 	}

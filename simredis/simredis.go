@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/sched"
@@ -136,7 +136,7 @@ func (s *Server) boot(more string) {
 	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
 }
 
-func (s *Server) killClient(session hook.Session) bool {
+func (s *Server) killClient(session descriptor.Session) bool {
 	server.Go(s.Host, func() { s.call([]string{"CLIENT KILL ADDR " + session.Client.String()}) })
 	return true
 }

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/s3op"
 	"github.com/dstkit/dst/internal/server/s3store"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -92,7 +92,7 @@ func (h *handler) perform(r *http.Request, body []byte, arrived time.Time) s3sto
 	h.record(parsed, r, response)
 	if response.Status == http.StatusNotImplemented {
 		detail := fmt.Sprintf("%s %s: %s", r.Method, r.RequestURI, response.Message)
-		(*hook.Of(h.w.Host(h.name))).Notice(notice.S3Unsupported, detail, h.name)
+		(*world.World)(h.w).Notice(notice.S3Unsupported, detail, h.name)
 	}
 	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 	if !reads && response.Code == "" && applies(errorAfter) {
@@ -125,5 +125,5 @@ func (h *handler) record(parsed s3op.Request, r *http.Request, response s3store.
 	now := h.w.Elapsed()
 	sched.Enter()
 	defer sched.Leave()
-	h.history.add(access{request: parsed, host: hook.Of(network).HostAt(client.Addr()), at: now}, response)
+	h.history.add(access{request: parsed, host: network.HostAt(client.Addr()), at: now}, response)
 }

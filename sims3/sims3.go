@@ -24,10 +24,9 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/s3op"
 	"github.com/dstkit/dst/internal/server/s3store"
-	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // These are for clients that do not read [Server.ClientEnv]. The keys are made up, and the server
@@ -109,17 +108,15 @@ func aliases(server string) (list []string) {
 
 // register tells the simulator what sets the host apart.
 func (h *handler) register(host *dst.Host) {
-	(*hook.Of(host)).Configure(func(s *hook.Server) {
+	(*world.Host)(host).Configure(func(s *world.Server) {
 		s.Managed = true
 		s.Explain = h.history.explain
 	})
+	(*world.Host)(host).ServeS3()
 	network := h.w.Net()
 	for _, alias := range aliases(h.name) {
 		network.DNS().Add(fmt.Sprintf("%s A %v", alias, host.Addr()))
 	}
-	sched.Enter()
-	defer sched.Leave()
-	hook.Of(network).S3 = append(hook.Of(network).S3, h.name)
 }
 
 // URL returns the endpoint, such as "http://s3". MinIO's client takes the host's name instead.

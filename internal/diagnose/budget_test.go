@@ -38,7 +38,7 @@ func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
 			q.search = shrink.New(shrink.Options{Rerunner: stub{width: width, result: func(trial.Input) trial.Summary { return trial.Summary{CPU: cost} }}})
 			var list []trial.Input
 			for salt := range uint64(2000) {
-				list = append(list, trial.Input{Plan: &sched.Plan{Salt: salt}})
+				list = append(list, trial.Input{Plan: &trial.Plan{Plan: sched.Plan{Salt: salt}}})
 			}
 			q.allow(searchShare, searchRuns)
 			for i := range list {

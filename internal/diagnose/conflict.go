@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
 )
 
 // instant bounds the virtual time that a goroutine takes without blocking.
@@ -35,9 +35,9 @@ type conflict struct {
 }
 
 func (c *conflict) String() string {
-	verbs := map[hook.Access]string{
-		hook.AccessAtomic: "used an atomic variable or a sync object", hook.AccessWait: "waited on a sync object", hook.AccessLock: "requested a lock",
-		hook.AccessSend: "sent on or closed a channel", hook.AccessReceive: "waited on a channel",
+	verbs := map[sched.Access]string{
+		sched.AccessAtomic: "used an atomic variable or a sync object", sched.AccessWait: "waited on a sync object", sched.AccessLock: "requested a lock",
+		sched.AccessSend: "sent on or closed a channel", sched.AccessReceive: "waited on a channel",
 	}
 	verb, own := verbs[c.rival.Kind], "had used it"
 	switch {
@@ -118,7 +118,7 @@ func (d *delay) isRival(a *event.SharedAccess) bool {
 // mayOnlyRead reports whether both sides may have only read a variable, or waited for the same signal.
 func (c *conflict) mayOnlyRead() bool {
 	kind := c.own.Kind
-	return kind == c.rival.Kind && kind != hook.AccessLock && kind != hook.AccessSend
+	return kind == c.rival.Kind && kind != sched.AccessLock && kind != sched.AccessSend
 }
 
 // changes reports for each access to an atomic variable whether the next one finds another value.
@@ -126,7 +126,7 @@ func (d *delay) changes() []bool {
 	changes := make([]bool, len(d.accesses))
 	latest := map[uintptr]int{}
 	for i, a := range d.accesses {
-		if a.Kind != hook.AccessAtomic || len(a.Stack) == 0 {
+		if a.Kind != sched.AccessAtomic || len(a.Stack) == 0 {
 			continue
 		}
 		if previous, ok := latest[a.Object]; ok {

@@ -14,14 +14,13 @@ import (
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/sched"
 )
 
 // A Case is a failure to diagnose.
 type Case struct {
 	Runs     trial.Rerunner
 	Failed   *trial.Outcome
-	Plan     *sched.Plan     // that Failed followed, or nil
+	Plan     *trial.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
 	Budget   Budget
 	Suspects []string                 // the kinds of faults that most seeds with this failure have, the most telling first
@@ -34,7 +33,7 @@ type Case struct {
 // A Result is a diagnosis with the means to repeat the run that it describes.
 type Result struct {
 	*report.Diagnosis
-	Plan     *sched.Plan
+	Plan     *trial.Plan
 	Scenario *point.Scenario // the steps that Plan takes, or nil
 	Size     int             // see [shrink.Size]
 	Outcome  *trial.Outcome  // of that run
@@ -126,7 +125,7 @@ func Diagnose(c Case) (*Result, error) {
 		return nil, err
 	}
 	if c.Plan == nil {
-		c.Plan = sched.Whole()
+		c.Plan = trial.WholePlan()
 	}
 	q := &inquiry{Case: c, start: start, cost: first.CPU}
 	timeout := c.Budget.Time / 4
@@ -190,7 +189,7 @@ func (q *inquiry) result(d *report.Diagnosis) *Result {
 	s := q.search
 	scenario := s.Steps()
 	return &Result{
-		Diagnosis: d, Plan: scenario.Plan(s.Plan()), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
+		Diagnosis: d, Plan: s.Plan().Taking(scenario), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
 		Size: shrink.Size(s.Made()), Faults: s.ChaosFaults(), Slow: q.search.Options().Slow, Passes: s.Statistics(),
 		Reruns: s.Symptoms(),
 	}

@@ -29,7 +29,7 @@ func TestBlamesOnlyTheHostWhoseLossMatters(t *testing.T) {
 		}
 		harmful := made[filesPerHost]
 		q.search = shrink.New(shrink.Options{
-			Start:  shrink.Variant{Plan: sched.Plan{Keep: made}},
+			Start:  shrink.Variant{Plan: trial.Plan{Plan: sched.Plan{Keep: made}}},
 			Target: trial.Summary{Decisions: made},
 			Rerunner: stub{width: 1, result: func(in trial.Input) trial.Summary {
 				return trial.Summary{Passed: !slices.Contains(in.Plan.Keep, harmful)}

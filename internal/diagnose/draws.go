@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -31,7 +30,7 @@ func (q *inquiry) explainDraws() {
 	if !q.search.Fails(q.observed(failing, log.record)) || len(log.sites) == 0 && q.search.Faults() > 0 {
 		return
 	}
-	q.generators = slices.ContainsFunc(log.sites, func(s drawSite) bool { return s.source == hook.Generator })
+	q.generators = slices.ContainsFunc(log.sites, func(s drawSite) bool { return s.source == sched.Generator })
 	controls := q.controls()
 	for _, req := range controls {
 		if r := q.replayed(req, log, redraw{}); !q.search.Fails(r) {
@@ -69,15 +68,15 @@ func (q *inquiry) explainDraws() {
 
 // isJitter reports whether a change is to a line at which several goroutines draw how long they wait.
 // Such draws only choose an order of goroutines, which a real machine could choose without them.
-func (q *inquiry) isJitter(p sched.Plan, log *drawLog, fix redraw) bool {
+func (q *inquiry) isJitter(p trial.Plan, log *drawLog, fix redraw) bool {
 	draws := log.drawn[fix.sites[0]]
-	if len(fix.sites) > 1 || fix.sites[0].source != hook.Number ||
-		!slices.ContainsFunc(draws, func(d hook.Draw) bool { return d.Goroutine != draws[0].Goroutine }) || !q.search.HasTime() {
+	if len(fix.sites) > 1 || fix.sites[0].source != sched.Number ||
+		!slices.ContainsFunc(draws, func(d sched.Draw) bool { return d.Goroutine != draws[0].Goroutine }) || !q.search.HasTime() {
 		return false
 	}
 	p.Focus.Log = true
 	operations := func(r redraw) []sched.Operation {
-		hooks := trial.Hooks{Draws: func() hook.DrawObserver { return log.replay(r) }}
+		hooks := trial.Hooks{Draws: func() sched.DrawObserver { return log.replay(r) }}
 		return q.search.Observe(trial.Request{Input: trial.Input{Plan: &p}, Hooks: hooks}).Operations()
 	}
 	// The first effect of another delay is that a goroutine wakes up at another time.
@@ -100,7 +99,7 @@ func (q *inquiry) drawn() bool {
 
 // observed runs a request in this process with an observer of its draws. The summary is zero if
 // time has run out.
-func (q *inquiry) observed(req trial.Input, observer func() hook.DrawObserver) trial.Summary {
+func (q *inquiry) observed(req trial.Input, observer func() sched.DrawObserver) trial.Summary {
 	if !q.search.HasTime() {
 		return trial.Summary{}
 	}
@@ -108,7 +107,7 @@ func (q *inquiry) observed(req trial.Input, observer func() hook.DrawObserver) t
 }
 
 func (q *inquiry) replayed(req trial.Input, log *drawLog, r redraw) trial.Summary {
-	return q.observed(req, func() hook.DrawObserver { return log.replay(r) })
+	return q.observed(req, func() sched.DrawObserver { return log.replay(r) })
 }
 
 // controls returns the search's run without faults and stalls, under several schedules. The first
@@ -146,9 +145,9 @@ func (q *inquiry) varying(log *drawLog) []drawSite {
 			for _, d := range a.drawn[s] {
 				seeds[d.Value] = true
 			}
-			return slices.ContainsFunc(b.drawn[s], func(d hook.Draw) bool { return !seeds[d.Value] })
+			return slices.ContainsFunc(b.drawn[s], func(d sched.Draw) bool { return !seeds[d.Value] })
 		}
-		return s.source != hook.Generator || lacks(log, other) && lacks(other, log)
+		return s.source != sched.Generator || lacks(log, other) && lacks(other, log)
 	})
 }
 
@@ -156,8 +155,8 @@ func (q *inquiry) varying(log *drawLog) []drawSite {
 // that the kind of the cause is known even if there is no time to find its site.
 func findRedraw(sites []drawSite, passes func(redraw) bool) (redraw, bool) {
 	groups := [][]drawSite{
-		filter(sites, func(s drawSite) bool { return s.source == hook.MapOrder }),
-		filter(sites, func(s drawSite) bool { return s.source != hook.MapOrder }),
+		filter(sites, func(s drawSite) bool { return s.source == sched.MapOrder }),
+		filter(sites, func(s drawSite) bool { return s.source != sched.MapOrder }),
 	}
 	if groups = filter(groups, func(g []drawSite) bool { return len(g) > 0 }); len(groups) > 1 {
 		groups = append(groups, sites)
@@ -183,14 +182,14 @@ func (q *inquiry) drawEvidence(sites []drawSite) report.Evidence {
 	v := report.Evidence{Topic: report.MapOrder, Proof: report.Required}
 	var clauses []string
 	for _, s := range sites {
-		if s.source != hook.MapOrder {
+		if s.source != sched.MapOrder {
 			v.Topic = report.Random
 		}
 		v.Places = append(v.Places, s.line)
-		clauses = append(clauses, map[hook.DrawSource]string{
-			hook.MapOrder:  "a map was iterated in a particular order in ",
-			hook.Number:    "a particular random number was drawn in ",
-			hook.Generator: "a random number generator got a particular seed in ",
+		clauses = append(clauses, map[sched.DrawSource]string{
+			sched.MapOrder:  "a map was iterated in a particular order in ",
+			sched.Number:    "a particular random number was drawn in ",
+			sched.Generator: "a random number generator got a particular seed in ",
 		}[s.source]+s.place)
 	}
 	if v.Clause = strings.Join(last(clauses, most), ", and "); len(sites) > most {

@@ -4,7 +4,6 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
@@ -14,7 +13,7 @@ const maxDraws = 1 << 17
 
 // A drawSite is a line of the program that draws from one source, with the line that calls it.
 type drawSite struct {
-	source hook.DrawSource
+	source sched.DrawSource
 	place  string
 	line   string // see [ownLine]
 }
@@ -23,7 +22,7 @@ type drawSite struct {
 // scheduling point, so only a replay of the log gives another schedule the same values.
 type drawLog struct {
 	sites  []drawSite // in the order of their first draws
-	drawn  map[drawSite][]hook.Draw
+	drawn  map[drawSite][]sched.Draw
 	places map[[64]uintptr]drawSite // by stack
 }
 
@@ -37,9 +36,9 @@ type redraw struct {
 const firstSalt = 1
 
 // observe returns an observer that passes each draw to f, with its site.
-func (l *drawLog) observe(f func(drawSite, hook.Draw) hook.Draw) hook.DrawObserver {
-	counts := map[hook.DrawSource]int{}
-	return func(d hook.Draw) hook.Draw {
+func (l *drawLog) observe(f func(drawSite, sched.Draw) sched.Draw) sched.DrawObserver {
+	counts := map[sched.DrawSource]int{}
+	return func(d sched.Draw) sched.Draw {
 		if counts[d.Source]++; counts[d.Source] > maxDraws {
 			return d
 		}
@@ -57,9 +56,9 @@ func (l *drawLog) observe(f func(drawSite, hook.Draw) hook.Draw) hook.DrawObserv
 }
 
 // record empties the log, and returns the observer that fills it.
-func (l *drawLog) record() hook.DrawObserver {
-	*l = drawLog{drawn: map[drawSite][]hook.Draw{}, places: map[[64]uintptr]drawSite{}}
-	return l.observe(func(site drawSite, d hook.Draw) hook.Draw {
+func (l *drawLog) record() sched.DrawObserver {
+	*l = drawLog{drawn: map[drawSite][]sched.Draw{}, places: map[[64]uintptr]drawSite{}}
+	return l.observe(func(site drawSite, d sched.Draw) sched.Draw {
 		if l.drawn[site] == nil {
 			l.sites = append(l.sites, site)
 		}
@@ -69,9 +68,9 @@ func (l *drawLog) record() hook.DrawObserver {
 }
 
 // replay returns an observer that repeats the logged draws, except those that r changes.
-func (l *drawLog) replay(r redraw) hook.DrawObserver {
+func (l *drawLog) replay(r redraw) sched.DrawObserver {
 	decks := map[drawSite]*deck{}
-	return l.observe(func(site drawSite, d hook.Draw) hook.Draw {
+	return l.observe(func(site drawSite, d sched.Draw) sched.Draw {
 		if decks[site] == nil {
 			decks[site] = newDeck(l.drawn[site])
 		}
@@ -80,10 +79,10 @@ func (l *drawLog) replay(r redraw) hook.DrawObserver {
 			d = logged
 		}
 		// A run that gets further than the logged one must not fail by its new draws under every salt.
-		further := !ok && r.salt != 0 && site.source != hook.Generator
+		further := !ok && r.salt != 0 && site.source != sched.Generator
 		switch {
 		case !further && !slices.Contains(r.sites, site):
-		case site.source == hook.MapOrder && r.salt == firstSalt:
+		case site.source == sched.MapOrder && r.salt == firstSalt:
 			d.Value = 0
 		case ok:
 			d.Value = sched.NewStream(d.Value^r.salt, site.place).Uint64()
@@ -97,14 +96,14 @@ func (l *drawLog) replay(r redraw) hook.DrawObserver {
 // A deck hands out the logged draws of a site. A goroutine gets its own draws first, and then those
 // of others, since another schedule may give the same work to another goroutine.
 type deck struct {
-	draws []hook.Draw
+	draws []sched.Draw
 	own   map[uint64][]int // indexes in draws, by goroutine
 	used  []bool
 	first int // no draw before this one is left
 	dealt uint64
 }
 
-func newDeck(draws []hook.Draw) *deck {
+func newDeck(draws []sched.Draw) *deck {
 	k := &deck{draws: draws, own: map[uint64][]int{}, used: make([]bool, len(draws))}
 	for i, d := range draws {
 		k.own[d.Goroutine] = append(k.own[d.Goroutine], i)
@@ -113,7 +112,7 @@ func newDeck(draws []hook.Draw) *deck {
 }
 
 // deal returns the next draw for a goroutine, or false if none is left.
-func (k *deck) deal(goroutine uint64) (hook.Draw, bool) {
+func (k *deck) deal(goroutine uint64) (sched.Draw, bool) {
 	k.dealt++
 	for k.first < len(k.draws) && k.used[k.first] {
 		k.first++
@@ -125,7 +124,7 @@ func (k *deck) deal(goroutine uint64) (hook.Draw, bool) {
 	if k.own[goroutine] = own; len(own) > 0 {
 		next = own[0]
 	} else if next == len(k.draws) {
-		return hook.Draw{}, false
+		return sched.Draw{}, false
 	}
 	k.used[next] = true
 	return k.draws[next], true

@@ -17,7 +17,7 @@ import (
 // ones have needed.
 func (q *inquiry) reduceCalls() {
 	s := q.search
-	if trial.ScriptOf(new(s.Plan())) == nil {
+	if s.Plan().Script == nil {
 		return
 	}
 	s.Reopen()

@@ -58,7 +58,7 @@ func TestLineOfOneAmongSeveralFaultsNeedsProof(t *testing.T) {
 	} {
 		q := &inquiry{evidence: tt.evidence}
 		scenario := &point.Scenario{Steps: tt.steps}
-		q.search = shrink.New(shrink.Options{Start: shrink.Variant{Plan: *scenario.Plan(sched.Plan{}), Scenario: scenario}})
+		q.search = shrink.New(shrink.Options{Start: shrink.Variant{Plan: *trial.Plan{}.Taking(scenario), Scenario: scenario}})
 		if got := q.pointOf(point.Restarts); got != tt.want {
 			t.Errorf("%d stops, %d races: got the point %q, want %q", len(tt.steps), len(tt.evidence), got, tt.want)
 		}

@@ -3,7 +3,6 @@ package diagnose
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -12,7 +11,7 @@ import (
 // crashSuffices reports whether the original run has lost power, but the failure also follows from
 // crashes alone. A service that does not promise to sync still has to survive those.
 func (q *inquiry) crashSuffices() bool {
-	losses := hook.Of(q.Failed.World).PowerLosses
+	losses := q.Failed.Witnessed.PowerLosses
 	if len(losses) == 0 || losses[0].At > q.Failed.Failures[0].At {
 		return false
 	}

@@ -35,7 +35,7 @@ type state struct {
 	Failure   event.Failure
 	Run       *event.Run
 	Target    trial.Summary
-	Plan      sched.Plan
+	Plan      trial.Plan
 	Scenario  *point.Scenario
 	Made      []sched.Decision
 	Expired   bool

@@ -129,7 +129,7 @@ type race struct {
 	rival     operation  // that has to overtake contested; for a select, the select itself
 	until     *operation // that ends the delay, or nil
 	began     int64      // virtual time
-	other     sched.Plan // the nearest plan with another outcome
+	other     trial.Plan // the nearest plan with another outcome
 }
 
 func (r race) lines() int { return min(len(r.contested.stack), 1) + min(len(r.rival.stack), 1) }
@@ -149,7 +149,7 @@ func (n *narrowing) races() (list []race) {
 			continue
 		}
 		// The rival is the operation before which the delay must not end.
-		until := func(j int) sched.Plan { return replace(n.plan, i, sched.Deviation{At: d.At, Until: ops[j].At}) }
+		until := func(j int) trial.Plan { return replace(n.plan, i, sched.Deviation{At: d.At, Until: ops[j].At}) }
 		j := n.boundary(len(ops)-1, -1, until)
 		if d.Case == 0 && !n.wanted(n.search.Run(trial.Input{Plan: new(until(j))})) {
 			continue // it lies beyond the log, or only the time that passes matters
@@ -169,7 +169,7 @@ func (n *narrowing) races() (list []race) {
 
 // onlySetTiming reports whether races long before the failure have merely made later events coincide.
 // The damage of a real race lasts under other timings of the rest of the run.
-func (q *inquiry) onlySetTiming(failing sched.Plan, races []race) bool {
+func (q *inquiry) onlySetTiming(failing trial.Plan, races []race) bool {
 	const distant = 5 * time.Second
 	const attempts, enough = 5, 2
 	var ended time.Duration
@@ -200,7 +200,7 @@ func (q *inquiry) onlySetTiming(failing sched.Plan, races []race) bool {
 // independentOfNoise reports whether two plans, which differ from a position on, still fail and pass
 // when the program gets other random numbers from there. Reordering goroutines changes those too.
 // It returns false once time has run out, so the result of an unfinished search is never reported.
-func (q *inquiry) independentOfNoise(failing, passing sched.Plan, at sched.Position) bool {
+func (q *inquiry) independentOfNoise(failing, passing trial.Plan, at sched.Position) bool {
 	confirmed := 0
 	for noise := uint64(1); noise <= 3*confirmations && confirmed < confirmations; noise++ {
 		f := sched.Focus{At: at, Noise: noise}

@@ -15,14 +15,14 @@ const maxDeviations = 24
 // the outcome of the run: the failure or, if the default schedule fails, a pass.
 type narrowing struct {
 	*inquiry
-	plan   sched.Plan
+	plan   trial.Plan
 	wanted func(trial.Summary) bool
 }
 
-func hasDefaultSchedule(p sched.Plan) bool { return slices.Equal(p.Calm, shrink.DefaultSchedule()) }
+func hasDefaultSchedule(p trial.Plan) bool { return slices.Equal(p.Calm, shrink.DefaultSchedule()) }
 
 // defaultFrom returns the plan with the default schedule from a step on.
-func (n *narrowing) defaultFrom(step int) sched.Plan {
+func (n *narrowing) defaultFrom(step int) trial.Plan {
 	p, rest := n.plan, shrink.DefaultSchedule()[0]
 	rest[0] = uint64(step)
 	p.Calm = append(slices.DeleteFunc(slices.Clone(p.Calm), func(c [2]uint64) bool { return c[0] >= rest[0] }), rest)
@@ -30,13 +30,13 @@ func (n *narrowing) defaultFrom(step int) sched.Plan {
 }
 
 // replace returns p with other deviations, or none, in place of number i, which may be a new one.
-func replace(p sched.Plan, i int, with ...sched.Deviation) sched.Plan {
+func replace(p trial.Plan, i int, with ...sched.Deviation) trial.Plan {
 	p.Deviations = slices.Concat(p.Deviations[:i], with, p.Deviations[min(i+1, len(p.Deviations)):])
 	return p
 }
 
 // try adopts p if it has the wanted outcome.
-func (n *narrowing) try(p sched.Plan) bool {
+func (n *narrowing) try(p trial.Plan) bool {
 	ok := n.wanted(n.search.Run(trial.Input{Plan: &p}))
 	if ok {
 		n.plan = p
@@ -46,14 +46,14 @@ func (n *narrowing) try(p sched.Plan) bool {
 
 // boundary bisects between variant good, which has the wanted outcome, and variant bad. It returns
 // a good variant, which is next to a bad one unless time ran out.
-func (n *narrowing) boundary(good, bad int, variant func(int) sched.Plan) int {
+func (n *narrowing) boundary(good, bad int, variant func(int) trial.Plan) int {
 	input := func(i int) trial.Input { return trial.Input{Plan: new(variant(i))} }
 	wanted := func(in trial.Input, next ...trial.Input) bool { return n.wanted(n.search.Run(in, next...)) }
 	return shrink.Boundary(good, bad, n.Runs.Width(), input, wanted)
 }
 
 // focused runs p in this process. If time has run out, the outcome is that of an abandoned run.
-func (q *inquiry) focused(p sched.Plan, f sched.Focus) *trial.Outcome {
+func (q *inquiry) focused(p trial.Plan, f sched.Focus) *trial.Outcome {
 	if p.Focus = f; !q.search.HasTime() {
 		return &trial.Outcome{World: sched.New(0), Abandoned: true}
 	}
@@ -131,10 +131,10 @@ func (n *narrowing) contested(i int, anyTurn bool) (sched.Operation, bool) {
 	if len(own) == 0 {
 		return sched.Operation{}, false
 	}
-	return own[n.boundary(0, len(own), func(j int) sched.Plan { return n.moved(i, own[j].At) })], true
+	return own[n.boundary(0, len(own), func(j int) trial.Plan { return n.moved(i, own[j].At) })], true
 }
 
-func (n *narrowing) moved(i int, to sched.Position) sched.Plan {
+func (n *narrowing) moved(i int, to sched.Position) trial.Plan {
 	d := n.plan.Deviations[i]
 	d.At = to
 	return replace(n.plan, i, d)

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
 )
 
 // wakingRead returns the read from a socket that has led to access i, or nil. It follows the work back
@@ -31,7 +31,7 @@ func (d *delay) wakingRead(i int) *event.SharedAccess {
 		if previous < 0 {
 			return d.readOfParent(i)
 		}
-		if d.accesses[previous].Kind == hook.AccessReceive {
+		if d.accesses[previous].Kind == sched.AccessReceive {
 			patience = instant
 		}
 		if current.At-d.accesses[previous].At > patience { // a timer has woken it
@@ -72,7 +72,7 @@ func (d *delay) senders() map[int]int {
 	awaited := map[uint32][]uintptr{} // the channels of each goroutine's latest receive
 	for i, a := range d.accesses {
 		channels := awaited[a.Go]
-		isNextCase := a.Kind == hook.AccessReceive && i > 0 && d.accesses[i-1].Go == a.Go
+		isNextCase := a.Kind == sched.AccessReceive && i > 0 && d.accesses[i-1].Go == a.Go
 		if !isNextCase || slices.Contains(channels, a.Object) {
 			ready := filter(channels, func(c uintptr) bool { return len(queues[c]) > 0 })
 			if len(ready) > 0 {
@@ -83,9 +83,9 @@ func (d *delay) senders() map[int]int {
 			delete(awaited, a.Go)
 		}
 		switch {
-		case a.Kind == hook.AccessReceive:
+		case a.Kind == sched.AccessReceive:
 			awaited[a.Go] = append(awaited[a.Go], a.Object)
-		case a.Kind == hook.AccessSend && a.At >= d.from-accessMargin:
+		case a.Kind == sched.AccessSend && a.At >= d.from-accessMargin:
 			queues[a.Object] = append(queues[a.Object], i)
 		}
 	}

@@ -3,8 +3,8 @@ package event
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
 )
 
 // A Hold is a fault's delay of one goroutine, while the others of its process run.
@@ -27,9 +27,9 @@ type SharedAccess struct {
 	Parent uint32 // the goroutine that started it, if that is alive
 	Stack  []Frame
 
-	Kind   hook.Access // 0 for a read
+	Kind   sched.Access // 0 for a read
 	Object uintptr
-	Word   uint32 // see [hook.AccessObserver]
+	Word   uint32 // see [sched.AccessObserver]
 
 	Read *SocketRead // or nil
 }

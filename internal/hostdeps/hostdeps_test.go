@@ -15,7 +15,7 @@ var elsewhere = []string{
 	"crypto/tls", "crypto/x509", "net/http", "testing",
 	// They have no per-process variables, and what hosts call of them uses only hostdeps.
 	"/internal/check/workload", "/internal/fault/script",
-	"maps", "/simrand", "/internal/check/antithesis", "/internal/sweep/bench", "/internal/base/platform", "/internal/probing",
+	"maps", "/simrand", "/internal/check/antithesis", "/internal/world/bench", "/internal/base/platform", "/internal/probing",
 	// They run in the test itself or in kernel context.
 	"/internal/check/livelock", "/internal/check/probes",
 	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/check/inventory", "/internal/sweep/calibration", "/internal/sweep/saved", "/internal/sweep/setting",

@@ -6,14 +6,14 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/kernel/route"
 )
 
 // refused returns a test that has dialed Redis in vain under the seeds at which it has failed.
 func refused(verdicts string) *Test {
 	t := tested("TestA", verdicts, 9, "connection refused")
-	t.over, t.notes.Unserved, t.pkg.builder = false, []hook.Endpoint{{Port: 6379}}, new(builder)
+	t.over, t.notes.Unserved, t.pkg.builder = false, []route.Endpoint{{Port: 6379}}, new(builder)
 	t.cases[t.name] = caseCount{ran: t.ran, passed: t.passed}
 	t.pkg.project = func() *project { return &project{drivers: func() []customary.Server { return nil }} }
 	return t

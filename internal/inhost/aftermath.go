@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
@@ -20,7 +19,7 @@ func (r *faultRun) end(how wire.Ending) {
 	w := r.net.World()
 	r.Steps = w.Steps()
 	r.Slowed = r.slowFrom > 0 && r.Steps > r.slowFrom
-	hook.Of(w).Throttle(w, hook.Pace{}, 0)
+	w.Throttle(sched.Pace{}, 0)
 }
 
 // returned is called by the test's process, outside kernel context, when all tests have ended.

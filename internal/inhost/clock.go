@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -49,14 +48,14 @@ func (c *wallClock) set(m *sched.Machine, req trial.Request) {
 	if req.Start != 0 {
 		c.crossing = &trial.Crossing{At: year - req.Start}
 	}
-	if hooks := hook.Of(w); !request.Shuffle && hooks.StallFree(w.Seed()) {
+	if !request.Shuffle && sched.StallFree(w.Seed()) {
 		for seed := w.Seed() / seedsInRound * seedsInRound; seed < w.Seed(); seed++ {
-			if seed > 0 && hooks.StallFree(seed) {
+			if seed > 0 && sched.StallFree(seed) {
 				c.place++
 			}
 		}
 		c.readings, c.stacks = readings{seed: w.Seed(), sites: map[string]*readingSite{}}, map[[readingDepth]uintptr]*readingSite{}
-		hooks.ObserveClock(c.read)
+		w.ObserveClock(c.read)
 	}
 }
 

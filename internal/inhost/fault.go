@@ -10,13 +10,13 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -80,12 +80,11 @@ var hashSeed = maphash.MakeSeed() //dst:ignore globalrand hashes are only compar
 func hashOf(c *point.Call) uint64 { return maphash.Bytes(hashSeed, c.Payload.Peek(c.Size)) }
 
 // prepare is called by the body, before any host starts.
-func (r *faultRun) prepare(n *simnet.Network) {
+func (r *faultRun) prepare(n *simnet.Network, routes *route.Table) {
 	r.net, r.index, r.unanswered = n, map[pointKey]int{}, map[*simnet.Connection][]listed{}
 	r.dials.series = map[string]*series{}
 	r.datagrams.init()
-	hooks := hook.Of(n)
-	hooks.Loopback, hooks.Courier, hooks.Refuses = true, r, r.refuses
+	n.Loopback, n.Courier, routes.Refuses = true, r, r.refuses
 	n.World().NoteUses()
 }
 
@@ -207,7 +206,7 @@ func (r *faultRun) reject(v *track.Visit, verdict *point.Verdict) {
 }
 
 func (r *faultRun) reset() {
-	if hook.Of(r.net).ResetClient(r.faulted.connection) {
+	if r.faulted.connection.ResetClient() {
 		r.hit()
 	}
 	r.pending = nil
@@ -234,7 +233,7 @@ func (r *faultRun) slowLater() {
 	}
 	windows := uint64(max((request.Faults.Deadline-w.Elapsed())/window, 1)) //nolint:gosec // it is positive
 	r.slowFrom = w.Steps() + spare
-	hook.Of(w).Throttle(w, hook.Pace{Steps: spare/windows + 1, Window: window}, r.slowFrom)
+	w.Throttle(sched.Pace{Steps: spare/windows + 1, Window: window}, r.slowFrom)
 }
 
 // giveUp ends the tests as hung, unless they have ended.

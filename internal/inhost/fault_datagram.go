@@ -11,15 +11,15 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
-var _ hook.Courier = (*faultRun)(nil)
+var _ simnet.Courier = (*faultRun)(nil)
 
 // datagrams is what a [faultRun] knows about the datagrams within the test's host.
 type datagrams struct {
@@ -27,10 +27,10 @@ type datagrams struct {
 	namer   protocol.DatagramNamer
 	senders map[[64]uintptr]*sender
 	final   map[netip.AddrPort]uint64 // the last call that has sent to an address
-	readers map[hook.Flow][]event.Frame
+	readers map[simnet.Flow][]event.Frame
 
 	// With one.
-	faulted hook.Flow
+	faulted simnet.Flow
 	again   func() // delivers the duplicate; nil once it has
 	later   int    // datagrams since then
 }
@@ -47,7 +47,7 @@ const duplicateDelay = 100 * time.Millisecond
 
 func (d *datagrams) init() {
 	d.senders = map[[64]uintptr]*sender{}
-	d.final, d.readers = map[netip.AddrPort]uint64{}, map[hook.Flow][]event.Frame{}
+	d.final, d.readers = map[netip.AddrPort]uint64{}, map[simnet.Flow][]event.Frame{}
 }
 
 // A datagramPayload implements [point.Payload].
@@ -55,8 +55,8 @@ type datagramPayload []byte
 
 func (b datagramPayload) Peek(limit int) []byte { return b[:min(limit, len(b))] }
 
-// Carry implements [hook.Courier].
-func (r *faultRun) Carry(f hook.Flow, payload []byte, deliver func()) {
+// Carry implements [simnet.Courier].
+func (r *faultRun) Carry(f simnet.Flow, payload []byte, deliver func()) {
 	fault, d := request.Faults.Fault, &r.datagrams
 	if r.testing() {
 		r.Datagrams++
@@ -70,7 +70,7 @@ func (r *faultRun) Carry(f hook.Flow, payload []byte, deliver func()) {
 			r.followDatagram(f)
 		}
 	}
-	if fault.Kind == wire.Partition && (f == d.faulted || f == hook.Flow{From: d.faulted.To, To: d.faulted.From}) {
+	if fault.Kind == wire.Partition && (f == d.faulted || f == simnet.Flow{From: d.faulted.To, To: d.faulted.From}) {
 		return
 	}
 	if deliver(); f.To == d.faulted.To {
@@ -78,15 +78,15 @@ func (r *faultRun) Carry(f hook.Flow, payload []byte, deliver func()) {
 	}
 }
 
-// Read implements [hook.Courier].
-func (r *faultRun) Read(f hook.Flow) {
+// Read implements [simnet.Courier].
+func (r *faultRun) Read(f simnet.Flow) {
 	if d := &r.datagrams; request.Faults.Fault.Call == 0 && r.testing() && d.readers[f] == nil {
 		d.readers[f] = event.Callers()
 	}
 }
 
 // listDatagram adds a datagram to the points, if it has a [wire.Turn].
-func (r *faultRun) listDatagram(f hook.Flow, payload []byte) {
+func (r *faultRun) listDatagram(f simnet.Flow, payload []byte) {
 	var pcs [64]uintptr
 	depth, d := runtime.Callers(1, pcs[:]), &r.datagrams
 	s := d.senders[pcs]
@@ -127,7 +127,7 @@ func (r *faultRun) completeDatagrams() {
 }
 
 // hitDatagram injects the fault.
-func (r *faultRun) hitDatagram(f hook.Flow, deliver func()) {
+func (r *faultRun) hitDatagram(f simnet.Flow, deliver func()) {
 	w, d, kind := r.net.World(), &r.datagrams, request.Faults.Fault.Kind
 	d.faulted = f
 	r.pending = &wire.Hit{Goroutines: r.goroutines(), Error: os.ErrDeadlineExceeded.Error()}
@@ -156,7 +156,7 @@ func (d *datagrams) duplicate() {
 }
 
 // followDatagram looks at a datagram after the fault of another.
-func (r *faultRun) followDatagram(f hook.Flow) {
+func (r *faultRun) followDatagram(f simnet.Flow) {
 	if r.wantsLater() {
 		// What the test's servers send says nothing about how far the test has got.
 		if g := r.held.Current(); g.Creator.Function == wire.TestCreator {

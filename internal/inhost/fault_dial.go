@@ -7,10 +7,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -22,7 +22,7 @@ type dials struct {
 
 // An attempt is the first call of connect for a dial.
 type attempt struct {
-	hook.Dial
+	route.Dial
 	at      time.Duration
 	stack   string
 	refused bool
@@ -36,7 +36,7 @@ func (a attempt) continuedBy(next attempt) bool {
 }
 
 // refuses is the hook for dials.
-func (r *faultRun) refuses(d hook.Dial) bool {
+func (r *faultRun) refuses(d route.Dial) bool {
 	if !r.testing() || d.Server == "" {
 		return false
 	}

@@ -29,6 +29,7 @@ import (
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/harness"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -152,11 +153,11 @@ func inHost(t *testing.T) {
 		record(sched.Current().Isolate) // each process has its own test variables and package testing
 		if request.Faults != nil {
 			network := w.Net()
-			record(func() { current.faults.prepare(network) })
+			record(func() { current.faults.prepare(network, (*world.World)(w).Routes()) })
 		}
 		if request.Record {
 			network := w.Net()
-			record(func() { current.recording.start(network) })
+			record(func() { current.recording.start(network, (*world.World)(w).IsS3) })
 		}
 		exe := "/usr/local/bin/" + filepath.Base(os.Args[0]) // the host's os.Executable
 		if !hunting() {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/sched"
@@ -22,8 +21,8 @@ type recording struct {
 }
 
 // start is called in kernel context, before any host starts.
-func (r *recording) start(n *simnet.Network) {
-	r.tap, r.byTest = protocol.NewTap(n), map[[2]netip.AddrPort]bool{}
+func (r *recording) start(n *simnet.Network, isS3 func(host string) bool) {
+	r.tap, r.byTest = protocol.NewTap(n, isS3), map[[2]netip.AddrPort]bool{}
 	n.ObserveStream = func(e simnet.StreamEvent) {
 		end := [2]netip.AddrPort{e.Local, e.Remote}
 		if _, known := r.byTest[end]; !known && e.Verb == simnet.StreamWritten {
@@ -37,7 +36,7 @@ func (r *recording) start(n *simnet.Network) {
 // be, so only the client tells them apart. Package net/http writes on a descendant of its caller.
 func writesForTest() bool {
 	var stacks [][]uintptr
-	for g := range hook.Of(sched.Current()).Inspector.Lineage {
+	for g := range sched.Current().Lineage {
 		stacks = append(stacks, g.Stack)
 		for _, a := range g.Ancestors {
 			stacks = append(stacks, a.Stack)

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/stage"
@@ -51,7 +50,7 @@ type seedState struct {
 func (s *seedState) lengthenStalls() {
 	const every = 4
 	if w := sched.Current(); !request.Stalls.Set && w.Seed()%every == 0 {
-		s.longStalls = hook.Of(w).LengthenStalls(wire.LongStall)
+		s.longStalls = w.LengthenStalls(wire.LongStall)
 	}
 }
 

@@ -5,7 +5,6 @@ package kernel
 import (
 	"weak"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/sched"
 )
@@ -13,7 +12,7 @@ import (
 var _ descriptor.Table = (*Process)(nil)
 
 // WatchOpens implements [descriptor.Table].
-func (p *Process) WatchOpens(origin func() []hook.Goroutine) { p.atOpen = origin }
+func (p *Process) WatchOpens(origin func() []sched.Inspected) { p.atOpen = origin }
 
 // LiftDescriptorLimit raises the limit on open descriptors as far as the table allows.
 func (p *Process) LiftDescriptorLimit() { p.nofile = rlimit{fdRange, fdRange} }
@@ -58,8 +57,8 @@ func (p *Process) Descriptors() (list []descriptor.Open) {
 		if s.f.kind == kindDisk {
 			d.Path = s.f.path
 		} else if s.f.kind == kindStream && s.f.sock.tcp != nil {
-			d.Connection, d.Client, _, _ = hook.Of(p.k.net).Ends(s.f.sock.tcp)
-			d.Broken = hook.Of(p.k.net).Broken(s.f.sock.tcp)
+			d.Connection, d.Client, _, _ = s.f.sock.tcp.End()
+			d.Broken = s.f.sock.tcp.Broken()
 		} else if s.f.kind == kindUnix {
 			d.Connection, d.Client = s.f.unix.conn, s.f.unix.client
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -32,12 +32,12 @@ func (m *Machine) Timeouts() []time.Duration {
 			}
 		}
 	}
-	return hook.Of(m.k.w).Timeouts(m.sm, events)
+	return m.sm.Timeouts(events)
 }
 
 // Session returns the server's end of a connection, if an installed program on the machine has
 // accepted it and still has it open.
-func (m *Machine) Session(c *simnet.Connection) (hook.Session, bool) {
+func (m *Machine) Session(c *simnet.Connection) (descriptor.Session, bool) {
 	for _, p := range slices.Backward(m.processes()) { // a child may share it with its parent
 		if p.guest == nil {
 			continue
@@ -47,17 +47,17 @@ func (m *Machine) Session(c *simnet.Connection) (hook.Session, bool) {
 				continue
 			}
 			t := s.f.sock.tcp
-			if conn, client, _, _ := hook.Of(m.k.net).Ends(t); conn != c || client || !t.RemoteAddr().IsValid() {
+			if conn, client, _, _ := t.End(); conn != c || client || !t.RemoteAddr().IsValid() {
 				continue
 			}
 			peer := t.RemoteAddr()
-			session := hook.Session{Port: t.LocalAddr().Port(), Client: netip.AddrPortFrom(peer.Addr().Unmap(), peer.Port())}
-			session.ClientHost = hook.Of(m.k.net).HostAt(peer.Addr())
+			session := descriptor.Session{Port: t.LocalAddr().Port(), Client: netip.AddrPortFrom(peer.Addr().Unmap(), peer.Port())}
+			session.ClientHost = m.k.net.HostAt(peer.Addr())
 			if p != m.first {
 				session.Signal = p.Signal
 			}
 			return session, true
 		}
 	}
-	return hook.Session{}, false
+	return descriptor.Session{}, false
 }

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/simfs"
 )
@@ -43,7 +42,7 @@ func (p *Process) firstNewBlock(f *file, c *Call) int64 {
 	}
 	end := start + int64(c.Arg[2])
 	boundary := (start/simfs.PageSize + 1) * simfs.PageSize
-	boundary += hook.Of(p.fs).Backed(f.node, boundary, end-boundary)
+	boundary += f.node.Backed(boundary, end-boundary)
 	if boundary >= end {
 		return 0
 	}
@@ -52,7 +51,7 @@ func (p *Process) firstNewBlock(f *file, c *Call) int64 {
 
 // needsSpace reports whether a full disk can fail a call on a descriptor.
 func (p *Process) needsSpace(f *file, c *Call, op point.Op) bool {
-	hasHole := func(off, length int64) bool { return hook.Of(p.fs).Backed(f.node, off, length) < length }
+	hasHole := func(off, length int64) bool { return f.node.Backed(off, length) < length }
 	if start, ok := f.writeStart(c); ok {
 		return hasHole(start, int64(c.Arg[2]))
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -34,7 +33,7 @@ type Outlook struct {
 func (p *Process) ReadAhead(fd uintptr, st *syscall.Stat_t, data []byte) (Outlook, bool) {
 	f := p.lookup(fd)
 	if f == nil || f.kind != kindDisk || f.flags&(syscall.O_ACCMODE|syscall.O_DIRECT|oPath) != syscall.O_RDONLY ||
-		!hook.Of(p.fs).Steady(f.node) || p.statFile(f, unsafe.Pointer(st)) != 0 {
+		!f.node.Steady() || p.statFile(f, unsafe.Pointer(st)) != 0 {
 		return Outlook{}, false
 	}
 	if f.node.Kind() != simfs.Regular {

@@ -18,9 +18,9 @@ var guestFiles = [...]struct {
 	{"/etc", "localtime", makeLocaltime, true}, // it would rename the time zone of Go code
 }
 
-// fallback returns a file of the system that is made when a lookup needs it, or nil. Such files do
+// Fallback returns a file of the system that is made when a lookup needs it, or nil. Such files do
 // not change the inode numbers of the others, on which saved failures depend.
-func (m *Machine) fallback(dir *simfs.Inode, name string) *simfs.Inode {
+func (m *Machine) Fallback(dir *simfs.Inode, name string) *simfs.Inode {
 	switch {
 	case name == "self" && dir.Where() == "/proc":
 		return m.procSelf(dir)

@@ -9,7 +9,6 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -42,7 +41,7 @@ func (m *Machine) unlisted(f *file) []dirEntry {
 		if path == "/proc" {
 			names = slices.Concat(names, m.procNames())
 		} else if !strings.HasPrefix(path, "/proc/") { // procfs has a fixed order
-			key = m.quirk(hook.HashedDirectories)
+			key = m.quirk(sched.HashedDirectories)
 		}
 		f.listing = newListing(names, key)
 	case l.key != 0 && len(l.names) <= maxRelisted && !slices.Equal(l.names, f.node.Names()):

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -23,6 +23,10 @@ import (
 // What belongs to the hardware (stack, fs, clock) outlives a boot; what belongs
 // to the running system starts anew in Boot.
 type Machine struct {
+	// CachesZone lets a Go program look for its time zone without waiting for the disk. It does that
+	// in its first call of log.Print, perhaps under a lock that a crash would keep from the test.
+	CachesZone bool
+
 	k     *Kernel
 	sm    *sched.Machine
 	stack *simnet.Stack
@@ -42,7 +46,7 @@ type Machine struct {
 	Serves []uint16
 
 	powerLosses int
-	pauses      hook.Pauses
+	pauses      witness.Pauses
 	hadGuest    bool           // a guest has run here
 	hasShm      bool           // /dev/shm has been used, so each boot mounts it
 	guestFiles  []*simfs.Inode // nil until each is used
@@ -75,14 +79,11 @@ func (k *Kernel) NewMachine(name string, owner any) *Machine {
 	m.clock = simtime.Of(m.sm)
 	m.fs.SetClock(m.sm.Wall)
 	m.fs.SetOwner(m.creator)
-	hook.Of(m.fs).Runs = m.runs
-	hook.Of(m.fs).ClockLag = m.sinceTick
-	hook.Of(m.fs).ReusesInodes = m.reusesInodes
-	hook.Of(m.fs).Fallback = m.fallback
+	m.fs.SetKernel(m)
 	m.guestFiles = make([]*simfs.Inode, len(guestFiles))
 	m.install()
 	k.machines = append(k.machines, m)
-	hook.Of(m.sm).Stepped = m.stepped
+	m.sm.Stepped = m.stepped
 	return m
 }
 
@@ -126,7 +127,7 @@ func (m *Machine) Boot(opts Options) *Process {
 	if m.hasShm {
 		m.fs.MountMemory()
 	}
-	if m.pids > 0 && m.quirk(hook.ReusedPIDs) != 0 {
+	if m.pids > 0 && m.quirk(sched.ReusedPIDs) != 0 {
 		m.pids = 0
 	}
 	p := m.newProcess(sp, opts)
@@ -163,8 +164,6 @@ func (m *Machine) PowerLoss(s *sched.Stream) {
 	m.Down()
 	m.fs.PowerLoss(s)
 	m.powerLosses++
-	hooks := hook.Of(m.k.w)
-	hooks.PowerLosses = append(hooks.PowerLosses, hook.PowerLoss{Host: m.Name(), At: m.k.w.Elapsed()})
 }
 
 // LoseDisk is a power loss after which the disk has only the files that the test has given it.
@@ -172,7 +171,7 @@ func (m *Machine) LoseDisk() {
 	m.stack.PowerOff()
 	m.fs.PowerOff()
 	m.Down()
-	hook.Of(m.fs).Replace(m.fs)
+	m.fs.Replace()
 	m.powerLosses++
 }
 
@@ -193,8 +192,8 @@ func (m *Machine) caller() *Process {
 	return nil
 }
 
-// runs reports whether the calling process has a main package whose executable has this name.
-func (m *Machine) runs(name string) bool {
+// Runs reports whether the calling process has a main package whose executable has this name.
+func (m *Machine) Runs(name string) bool {
 	p := m.caller()
 	return p != nil && p.image != nil && base(p.image.path) == name
 }
@@ -219,7 +218,7 @@ func (m *Machine) Pause() {
 }
 
 // Pauses returns those of the latest boot.
-func (m *Machine) Pauses() hook.Pauses { return m.pauses }
+func (m *Machine) Pauses() witness.Pauses { return m.pauses }
 
 // Resume ends Pause.
 func (m *Machine) Resume() {

@@ -5,7 +5,6 @@ package kernel
 import (
 	"syscall"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/kernel/filecall"
 )
@@ -24,7 +23,7 @@ func (p *Process) socketCall(c *Call) *point.SocketCall {
 	}
 	s := &point.SocketCall{UDP: f.kind == kindUDP}
 	if s.Local, s.Remote = f.sock.addrs(); !s.UDP {
-		s.Connection, s.Client, _, _ = hook.Of(p.k.net).Ends(f.sock.tcp)
+		s.Connection, s.Client, _, _ = f.sock.tcp.End()
 	}
 	address := func(i int) {
 		if a, errno := getSockaddr(c.Ptr[i], c.Arg[i+1]); errno == 0 && a.addr.IsValid() {

@@ -3,7 +3,6 @@
 package kernel
 
 import (
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -11,12 +10,12 @@ import (
 // they keep their inode numbers when they are removed.
 
 func (p *Process) setCwd(dir *simfs.Inode) {
-	hook.Of(p.fs).Repin(p.cwd, dir)
+	simfs.Repin(p.cwd, dir)
 	p.cwd = dir
 }
 
 func (p *Process) setExe(file *simfs.Inode) {
-	hook.Of(p.fs).Repin(p.exe, file)
+	simfs.Repin(p.exe, file)
 	p.exe = file
 }
 

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/kernel/filecall"
 	"github.com/dstkit/dst/sched"
@@ -57,7 +56,7 @@ func (p *Process) pointOf(c *Call) *point.Call {
 			call.File = n
 			call.Straddles = p.firstNewBlock(f, c) != 0
 			call.Fits = !p.needsSpace(f, c, op)
-			call.FillsPage = op == point.Sync && hook.Of(p.fs).FillsPage(n)
+			call.FillsPage = op == point.Sync && n.FillsPage()
 			return call
 		}
 	case f.kind != kindStream && f.kind != kindUDP && (f.kind != kindUnix || f.unix.conn == nil):
@@ -133,7 +132,7 @@ func (p *Process) socketPoint(op point.Op, f *file) *point.Call {
 		return call
 	}
 	var read int64
-	if call.Connection, call.Client, call.Position, read = hook.Of(p.k.net).Ends(s.tcp); call.Position == 0 {
+	if call.Connection, call.Client, call.Position, read = s.tcp.End(); call.Position == 0 {
 		return nil
 	}
 	if op == point.Receive {
@@ -200,7 +199,7 @@ func (p *Process) completed(c *Call, call *point.Call, result uintptr, errno sys
 	call.After = true
 	switch trap := c.Trap & trapMask; {
 	case call.Op == point.Connect && (errno == 0 || errno == syscall.EINPROGRESS):
-		call.Connection, call.Client, _, _ = hook.Of(p.k.net).Ends(p.lookup(c.Arg[0]).sock.tcp)
+		call.Connection, call.Client, _, _ = p.lookup(c.Arg[0]).sock.tcp.End()
 		return call.Connection != nil
 	case errno != 0:
 		call.Err = errno
@@ -237,7 +236,7 @@ func (p *Process) overrule(c *Call, call *point.Call, v *point.Verdict) (uintptr
 	case v.Drop:
 		return uintptr(call.Size), 0
 	case call.Op == point.Sync && call.File != nil:
-		hook.Of(p.fs).FailSync(call.File)
+		call.File.FailSync()
 		p.lookup(c.Arg[0]).errSeq = call.File.ErrSeq()
 	}
 	return ^uintptr(0), v.Err

@@ -5,8 +5,8 @@ package kernel
 import (
 	"net/netip"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -16,24 +16,24 @@ import (
 // refusesTCP reports whether a call of connect is to fail. The port is the one that the program has
 // dialed, and addr is where the router has led it.
 func (p *Process) refusesTCP(f *file, port uint16, addr netip.Addr) bool {
-	net := hook.Of(p.k.net)
-	if net.Refuses == nil {
+	refuses := p.k.Routes.Refuses
+	if refuses == nil {
 		return false
 	}
-	if c, _, _, _ := net.Ends(f.sock.tcp); c != nil { // the call only asks for the result of an earlier one
+	if c, _, _, _ := f.sock.tcp.End(); c != nil { // the call only asks for the result of an earlier one
 		return false
 	}
-	server := net.HostAt(addr)
+	server := p.k.net.HostAt(addr)
 	if addr.IsLoopback() || addr.IsUnspecified() {
 		server = p.m.Name()
 	}
-	return net.Refuses(hook.Dial{Server: server, To: hook.Endpoint{Port: port}, Addr: addr})
+	return refuses(route.Dial{Server: server, To: route.Endpoint{Port: port}, Addr: addr})
 }
 
 // refusesUnix is [Process.refusesTCP] for a Unix socket.
 func (p *Process) refusesUnix(u *unixSock, path string) bool {
-	refuses := hook.Of(p.k.net).Refuses
-	return refuses != nil && refuses(hook.Dial{Server: p.serverOf(u), To: hook.Endpoint{Path: path}})
+	refuses := p.k.Routes.Refuses
+	return refuses != nil && refuses(route.Dial{Server: p.serverOf(u), To: route.Endpoint{Path: path}})
 }
 
 // serverOf returns the name of the host that a Unix socket is dialing.
@@ -46,15 +46,15 @@ func (p *Process) serverOf(u *unixSock) string {
 
 // followUnix gives a new connection the fault points of a TCP connection, if a hunt has asked for that.
 func (p *Process) followUnix(client, server *unixSock) {
-	if !hook.Of(p.k.net).Loopback {
+	if !p.k.net.Loopback {
 		return
 	}
 	c := &simnet.Connection{Client: p.m.Name(), Server: p.serverOf(client)}
 	client.conn, client.client, server.conn = c, true, c
-	hook.Of(c).Unix = client
+	c.Unix = client
 }
 
-// Reset implements [hook.Resetter]. A Unix socket has no reset, so each end sees what it would if the
+// Reset implements [simnet.Resetter]. A Unix socket has no reset, so each end sees what it would if the
 // other had closed its socket.
 func (u *unixSock) Reset() bool {
 	c := u.conn

@@ -6,18 +6,18 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
 // quirk returns 0 if the machine lacks a quirk, and otherwise a random key for its details.
-func (m *Machine) quirk(q hook.Quirk) uint64 { return hook.Of(m.sm).Quirk(m.sm, q) }
+func (m *Machine) quirk(q sched.Quirk) uint64 { return m.sm.Quirk(q) }
 
-func (m *Machine) reusesInodes() bool { return m.quirk(hook.ReusedInodes) != 0 }
+// ReusesInodes reports whether the machine has that quirk.
+func (m *Machine) ReusesInodes() bool { return m.quirk(sched.ReusedInodes) != 0 }
 
 // tick returns the resolution of file timestamps and of the coarse clocks, in nanoseconds.
 func (m *Machine) tick() int64 {
-	key := m.quirk(hook.CoarseTimes)
+	key := m.quirk(sched.CoarseTimes)
 	switch {
 	case key == 0:
 		return 1
@@ -27,12 +27,12 @@ func (m *Machine) tick() int64 {
 	return int64(4 * time.Millisecond) // CONFIG_HZ=250
 }
 
-// sinceTick returns how far the coarse wall clock is behind the exact one. Ticks are aligned with
+// ClockLag returns how far the coarse wall clock is behind the exact one. Ticks are aligned with
 // seconds, so that a timestamp is never older than an earlier result of time(2).
-func (m *Machine) sinceTick() int64 { return m.sm.Wall() % m.tick() }
+func (m *Machine) ClockLag() int64 { return m.sm.Wall() % m.tick() }
 
 // fileTime returns the timestamp that a file gets if it changes now.
-func (p *Process) fileTime() int64 { return p.now() - p.m.sinceTick() }
+func (p *Process) fileTime() int64 { return p.now() - p.m.ClockLag() }
 
 const firstPID = 1000
 
@@ -43,7 +43,7 @@ func (m *Machine) nextPID() int {
 	if m.pids == 0 {
 		return firstPID
 	}
-	stride := 1 + int(m.quirk(hook.ScatteredPIDs)%(span/4))
+	stride := 1 + int(m.quirk(sched.ScatteredPIDs)%(span/4))
 	return firstPID + m.pids*stride%span
 }
 
@@ -113,7 +113,7 @@ func (u *unixSock) nextBoundary(size int) (offset, boundaries int) {
 
 // arrivedUnits returns at which of a read's boundaries between units it is cut, from 1, or else 0.
 func (p *Process) arrivedUnits(f *file, boundaries int) int {
-	key := p.m.quirk(hook.ShortReads)
+	key := p.m.quirk(sched.ShortReads)
 	if key == 0 {
 		return 0
 	}
@@ -146,22 +146,22 @@ func (f *file) arrivals() (unit, unread int) {
 
 // missesReadiness reports whether a close overtakes a readiness that came just before it.
 func (pd *pollDesc) missesReadiness() bool {
-	if !hook.Of(pd.k.w).Quirks {
+	if !pd.k.w.Quirks {
 		return pd.k.lazy
 	}
-	return pd.p.m.quirk(hook.LatePoller) != 0
+	return pd.p.m.quirk(sched.LatePoller) != 0
 }
 
-// Slack implements [hook.Timeout]. Real deadlines are timers of the runtime.
-func (*pollHalf) Slack() time.Duration { return hook.RuntimeSlack }
+// Slack implements [sched.Timeout]. Real deadlines are timers of the runtime.
+func (*pollHalf) Slack() time.Duration { return sched.RuntimeSlack }
 
-// Slack implements [hook.Timeout].
-func (*bothDeadlines) Slack() time.Duration { return hook.RuntimeSlack }
+// Slack implements [sched.Timeout].
+func (*bothDeadlines) Slack() time.Duration { return sched.RuntimeSlack }
 
-// Slack implements [hook.Timeout].
+// Slack implements [sched.Timeout].
 func (wp *WaitPoint) Slack() time.Duration {
 	if wp.disk {
 		return 0
 	}
-	return hook.KernelSlack
+	return sched.KernelSlack
 }

@@ -7,21 +7,21 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/sched"
 )
 
-// A detour is the state of a connection that the network's [hook.Router] has led to another machine.
+// A detour is the state of a connection that the network's [route.Router] has led to another machine.
 // The calls of this file wait even on a non-blocking socket, since the program must not notice them.
 type detour struct {
 	dialed, target netip.AddrPort // of a TCP connection
 	server         *Machine
-	screen         hook.Screen
+	screen         route.Screen
 	received       func([]byte)
 }
 
 // route asks the router, if there is one. It returns a nil machine if the connection stays here.
-func (p *Process) route(c *Call, f *file, router hook.Router, to hook.Endpoint) (*Machine, hook.Endpoint, syscall.Errno) {
+func (p *Process) route(c *Call, f *file, router route.Router, to route.Endpoint) (*Machine, route.Endpoint, syscall.Errno) {
 	if router == nil {
 		return nil, to, 0
 	}
@@ -44,13 +44,13 @@ func (p *Process) routeTCP(c *Call, f *file, to netip.AddrPort) (netip.AddrPort,
 	if d := f.sock.detour; d != nil && d.dialed == to { // connect is repeated until it is decided
 		return d.target, 0
 	}
-	addr, router := to.Addr().Unmap(), hook.Of(p.k.net).Router
-	if addr == hook.PublicAddr() {
-		router = hook.Of(p.k.net).Public
+	addr, router := to.Addr().Unmap(), p.k.Routes.Local
+	if addr == route.PublicAddr() {
+		router = p.k.Routes.Public
 	} else if !addr.IsLoopback() && !addr.IsUnspecified() && addr != p.stack.Addr() && addr != p.stack.Addr6() {
 		return to, 0
 	}
-	m, end, errno := p.route(c, f, router, hook.Endpoint{Port: to.Port()})
+	m, end, errno := p.route(c, f, router, route.Endpoint{Port: to.Port()})
 	if m == nil {
 		return to, errno
 	}
@@ -87,7 +87,7 @@ func (p *Process) routeUnix(c *Call, u *unixSock, name string) (*unixSock, sysca
 	if errno == 0 || u.kind != syscall.SOCK_STREAM || name[0] != '/' {
 		return o, errno
 	}
-	m, end, blocked := p.route(c, u.f, hook.Of(p.k.net).Router, hook.Endpoint{Path: displayName(name)})
+	m, end, blocked := p.route(c, u.f, p.k.Routes.Local, route.Endpoint{Path: displayName(name)})
 	switch {
 	case blocked != 0:
 		return nil, blocked
@@ -107,18 +107,16 @@ func (p *Process) screen(c *Call, f *file, b []byte) ([]byte, syscall.Errno) {
 	if d == nil || len(b) == 0 {
 		return b, 0
 	}
-	if requested := hook.Of(p.k.w).Requested; requested != nil {
-		requested(d.server.sm)
-	}
+	p.k.w.Requested(d.server.sm)
 	if d.screen == nil {
 		return b, 0
 	}
 	data := make([]byte, len(b))
 	sched.CopyIn(data, unsafe.Pointer(&b[0]))
 	switch d.screen(data, f.wakeAll) {
-	case hook.Hold:
+	case route.Hold:
 		return nil, p.waitFor(c, f, 0)
-	case hook.Open:
+	case route.Open:
 		d.screen = nil
 	}
 	return data, 0

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -107,10 +106,9 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 	if verdict.Err != 0 || verdict.Drop || verdict.Send != nil {
 		r1, errno = p.overrule(c, call, verdict)
 	} else if verdict.Detour != nil {
-		net := hook.Of(p.k.net)
-		net.Detour = verdict.Detour
+		p.k.net.Detour = verdict.Detour
 		r1, r2, errno, block = p.Syscall(c)
-		net.Detour = nil // the call may have failed
+		p.k.net.Detour = nil // the call may have failed
 	} else {
 		r1, r2, errno, block = p.Syscall(c)
 	}

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -155,7 +154,7 @@ func (u *unixSock) bindAbstract(name string) {
 func (u *unixSock) autobind() {
 	for u.addr == "" {
 		u.p.autobind++
-		hex := hexa((u.p.m.quirk(hook.RandomAutobind) + uint64(u.p.autobind)) & 0xfffff)
+		hex := hexa((u.p.m.quirk(sched.RandomAutobind) + uint64(u.p.autobind)) & 0xfffff)
 		name := "\x00" + "00000"[len(hex):] + hex
 		if u.p.abstract[abstractName{u.kind, name}] == nil {
 			u.bindAbstract(name)

@@ -5,14 +5,12 @@ package kernel
 import (
 	"strings"
 	"syscall"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // opensCachedZone reports whether c opens a file in which package time looks for the local zone,
 // on a disk that needs no time for that.
 func (p *Process) opensCachedZone(c *Call) bool {
-	if c.Trap != syscall.SYS_OPENAT || !hook.Of(p.fs).CachesZone {
+	if c.Trap != syscall.SYS_OPENAT || !p.m.CachesZone {
 		return false
 	}
 	path, _ := p.pathAt(c.Ptr[1], &p.path) // the call itself reports a bad pointer

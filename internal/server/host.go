@@ -8,7 +8,8 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -18,40 +19,40 @@ import (
 
 // StopWithInterrupt makes a planned stop of the host send SIGINT instead of SIGTERM.
 func StopWithInterrupt(h *dst.Host) {
-	(*hook.Of(h)).Configure(func(s *hook.Server) { s.StopSignal = syscall.SIGINT })
+	(*world.Host)(h).Configure(func(s *world.Server) { s.StopSignal = syscall.SIGINT })
 }
 
 // FailsWithZero declares that the server may exit with status 0 when a disk error stops it. The host
 // restarts after such an exit, as it does after a nonzero status.
 func FailsWithZero(h *dst.Host) {
-	(*hook.Of(h)).Configure(func(s *hook.Server) { s.FailsWithZero = true })
+	(*world.Host)(h).Configure(func(s *world.Server) { s.FailsWithZero = true })
 }
 
 // BeforeBoot has f called before each later boot of the host. F runs in kernel context: it may use
 // the host's disk, but must not wait.
 func BeforeBoot(h *dst.Host, f func()) {
-	(*hook.Of(h)).Configure(func(s *hook.Server) { s.BeforeBoot = f })
+	(*world.Host)(h).Configure(func(s *world.Server) { s.BeforeBoot = f })
 }
 
 // Spare keeps random disk errors from the files whose paths start with prefix.
 func Spare(h *dst.Host, prefix string) {
 	sched.Enter()
 	defer sched.Leave()
-	hook.Of(h.Disk()).Spared = func(name string) bool { return strings.HasPrefix(name, prefix) }
+	h.Disk().Spared = func(name string) bool { return strings.HasPrefix(name, prefix) }
 }
 
 // ExplainExits makes a failure quote the line that reason picks from the host's output, instead of
 // the last one. Reason runs in kernel context, and is passed at least one line.
 func ExplainExits(h *dst.Host, reason func(output []string) string) {
-	(*hook.Of(h)).Configure(func(s *hook.Server) { s.Reason = reason })
+	(*world.Host)(h).Configure(func(s *world.Server) { s.Reason = reason })
 }
 
 // EndSessionsWith offers a fault: end makes the server end a session at its port, as an operator
 // would. End runs in kernel context while the host is up, and may use [Go]. It must not fail the seed.
 // If it returns false, the session has not begun, and it is called again a little later.
-func EndSessionsWith(h *dst.Host, port uint16, end func(hook.Session) bool) {
-	atPort := func(s hook.Session) bool { return s.Port != port || end(s) }
-	(*hook.Of(h)).Configure(func(s *hook.Server) { s.EndSession = atPort })
+func EndSessionsWith(h *dst.Host, port uint16, end func(descriptor.Session) bool) {
+	atPort := func(s descriptor.Session) bool { return s.Port != port || end(s) }
+	(*world.Host)(h).Configure(func(s *world.Server) { s.EndSession = atPort })
 }
 
 // LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].
@@ -68,21 +69,23 @@ func LastProblem(h *dst.Host, reason func(output []string) string) string {
 //
 // The process initializes no packages, and shares the variables of the test's body. So f must not
 // use packages net and os, which keep state there. It can use [Dial], [Run] and package syscall.
-func Do(h *dst.Host, f func()) bool { return (*hook.Of(h)).Do(f) }
+func Do(h *dst.Host, f func()) bool { return (*world.Host)(h).RunFunc(f) }
 
 // Go is like [Do] for a host that is up, but returns at once. It may be called in kernel context.
-func Go(h *dst.Host, f func()) { Start(h, hook.Child{Func: func() int { f(); return 0 }}) }
+func Go(h *dst.Host, f func()) { Start(h, world.Child{Func: func() int { f(); return 0 }}) }
 
 // Run runs a result of [dst.Command] or [dst.Main] on the host, with only the given environment.
 // It returns nil, a [*dst.ExitError], or another error if the host is down or goes down.
 func Run(h *dst.Host, program func() error, env ...string) error {
-	return (*hook.Of(h)).Run(program, env)
+	return (*world.Host)(h).RunProgram(program, env)
 }
 
 // CacheDir is [dst.Host.CacheDir] for a directory that all test binaries share. Build is passed a
 // host with the name buildHost, which is part of the key.
 func CacheDir(h *dst.Host, dir, key, buildHost string, build func(*dst.World, *dst.Host)) {
-	(*hook.Of(h)).CacheDir(dir, key, buildHost, build)
+	(*world.Host)(h).CacheSharedDir(dir, key, buildHost, func(w *world.World, h *world.Host) {
+		build((*dst.World)(w), (*dst.Host)(h))
+	})
 }
 
 // RemoveAll removes a file or a directory with its contents from the host's disk, if it exists.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -19,7 +19,7 @@ type Process struct {
 
 // Start starts a process on a host that is up. It may be called in kernel context. The rules of [Do]
 // apply to a child with a Func.
-func Start(h *dst.Host, child hook.Child) *Process {
+func Start(h *dst.Host, child world.Child) *Process {
 	sched.Enter()
 	defer sched.Leave()
 	p, ended := new(Process), child.Ended
@@ -29,13 +29,13 @@ func Start(h *dst.Host, child hook.Child) *Process {
 			ended(code, sig)
 		}
 	}
-	p.signal = (*hook.Of(h)).Start(child)
+	p.signal = (*world.Host)(h).StartChild(child)
 	return p
 }
 
 // KillChildren ends all processes of a host but its first. The caller must not be one of them. It may
 // be called in kernel context.
-func KillChildren(h *dst.Host) { (*hook.Of(h)).KillChildren() }
+func KillChildren(h *dst.Host) { (*world.Host)(h).KillChildren() }
 
 // Signal sends a signal, unless the process has ended. It may be called in kernel context.
 func (p *Process) Signal(sig syscall.Signal) {

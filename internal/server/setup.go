@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/image"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -36,7 +36,7 @@ func NewSetup(h *dst.Host, program func() error, env []string) (*Setup, error) {
 	} else if program == nil {
 		return nil, errors.New("expected a program in Setup, found only SetupEnv")
 	}
-	p, ok := (*hook.Of(h)).Describe(program)
+	p, ok := world.Describe(program)
 	if !ok {
 		return nil, errors.New("expected the result of dst.Main, dst.Executable or dst.Command in Setup, found another function, " +
 			"whose changes the cache cannot detect; move it to a main package, or call it on a host after Start")

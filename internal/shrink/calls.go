@@ -20,22 +20,22 @@ func (s *Search) listCalls() {
 	s.try(trial.WithScript(s.plan, calls.ScriptOf(s.opts.Calls)))
 }
 
-func generatesCalls(s *Search) bool { return len(s.opts.Calls) > 0 && trial.ScriptOf(&s.plan) == nil }
+func generatesCalls(s *Search) bool { return len(s.opts.Calls) > 0 && s.plan.Script == nil }
 
 func listsCallsWithoutFaults(s *Search) bool {
-	return trial.ScriptOf(&s.plan) != nil && s.ChaosFaults() == 0
+	return s.plan.Script != nil && s.ChaosFaults() == 0
 }
 
 // ReduceCalls removes the generated calls that the failure does not need, and simplifies the others. It
 // reports whether the plan has changed.
 func (s *Search) ReduceCalls() bool {
-	script := trial.ScriptOf(&s.plan)
+	script := s.plan.Script
 	if script == nil {
 		return false
 	}
 	s.countAs("calls", func() { FewestCalls(script.Calls, s.tryCalls) })
 	s.hasFewestCalls = s.hasFewestCalls || !s.expired
-	return trial.ScriptOf(&s.plan).String() != script.String()
+	return s.plan.Script.String() != script.String()
 }
 
 // tryCalls adopts other calls if their run fails. With fewer calls a point has fewer visits, so it moves
@@ -52,7 +52,7 @@ func (s *Search) tryCalls(list []calls.Call) bool {
 		if !s.HasTime() {
 			return false
 		}
-		in := trial.Input{Plan: scenario.Plan(p), Scenario: scenario, Extent: s.opts.Extent}
+		in := trial.Input{Plan: p.Taking(scenario), Scenario: scenario, Extent: s.opts.Extent}
 		o := s.Observe(trial.Request{Input: in, Record: trial.Record{History: true}})
 		if s.adopt(*in.Plan, scenario, o.Summary()) {
 			return true

@@ -14,7 +14,7 @@ import (
 // gain less than the others, but do not lose a rare state that the earlier faults have reached.
 
 // splice keeps the faults up to a random one, and moves the last few acts up to its time.
-func (m *sampler) splice(other sched.Plan) trial.Input {
+func (m *sampler) splice(other trial.Plan) trial.Input {
 	tail := m.lastActs(1 + m.random.N(readable))
 	room := len(m.faults) - len(tail) - 1 // for the faults that stay
 	cues := m.cues(tail)
@@ -30,7 +30,7 @@ func (m *sampler) splice(other sched.Plan) trial.Input {
 
 // withoutUnlikely leaves out the faults that are least likely to be needed, as many as gives the highest
 // expected gain.
-func (m *sampler) withoutUnlikely(other sched.Plan) trial.Input {
+func (m *sampler) withoutUnlikely(other trial.Plan) trial.Input {
 	if len(m.faults) == 1 {
 		return m.most(other)
 	}
@@ -52,7 +52,7 @@ func (m *sampler) faultsAt(positions []int) (list []sched.Decision) {
 }
 
 // withoutSpan leaves out from an eighth to half of the faults, in a row.
-func (m *sampler) withoutSpan(other sched.Plan) trial.Input {
+func (m *sampler) withoutSpan(other trial.Plan) trial.Input {
 	n := len(m.faults)
 	if n == 1 {
 		return m.most(other)
@@ -63,7 +63,7 @@ func (m *sampler) withoutSpan(other sched.Plan) trial.Input {
 }
 
 // withoutKind leaves out the faults of one kind, preferably a frequent one. The last fault stays.
-func (m *sampler) withoutKind(other sched.Plan) trial.Input {
+func (m *sampler) withoutKind(other trial.Plan) trial.Input {
 	last := len(m.faults) - 1
 	kind := kindOfFault(m.faults[m.random.N(max(last, 1))], m.acts)
 	kept := slices.DeleteFunc(slices.Clone(m.faults[:last]), func(d sched.Decision) bool {
@@ -101,7 +101,7 @@ func (m *sampler) keeping(faults []sched.Decision) trial.Input {
 
 // continued returns an attempt with some of the run's faults, and then cues. The delay of the first
 // cue is given from the start of Chaos.
-func (m *sampler) continued(p sched.Plan, faults []sched.Decision, cues []point.Cue) trial.Input {
+func (m *sampler) continued(p trial.Plan, faults []sched.Decision, cues []point.Cue) trial.Input {
 	for _, d := range slices.Backward(faults) {
 		if point.IsStepDecision(d) && len(cues) > 0 {
 			cues[0].Delay = max(cues[0].Delay-(timeOf(d)-m.acts[0].Start), 0)
@@ -109,9 +109,9 @@ func (m *sampler) continued(p sched.Plan, faults []sched.Decision, cues []point.
 		}
 	}
 	p = Only(p, sched.ChooseFault, faults)
-	scenario := cmp.Or(m.scenario.Taken(&p), &point.Scenario{Chaos: m.acts[0].Chaos})
+	scenario := cmp.Or(m.scenario.Taken(p.Keep), &point.Scenario{Chaos: m.acts[0].Chaos})
 	scenario.Cues = cues
-	return trial.Input{Plan: scenario.Plan(p), Scenario: scenario}
+	return trial.Input{Plan: p.Taking(scenario), Scenario: scenario}
 }
 
 // actOf returns the last act of a fault, or nil.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -52,14 +52,14 @@ func lastOperation(made []sched.Decision) (at time.Duration) {
 }
 
 // Only returns p with no decisions of kind c other than those in keep.
-func Only(p sched.Plan, c sched.Choice, keep []sched.Decision) sched.Plan {
+func Only(p trial.Plan, c sched.Choice, keep []sched.Decision) trial.Plan {
 	p.KeepAll(c, false)
 	p.Keep = append(slices.DeleteFunc(slices.Clone(p.Keep), func(d sched.Decision) bool { return d.Choice == c }), keep...)
 	return p
 }
 
 // withAll returns p with every decision of kind c that a run makes.
-func withAll(p sched.Plan, c sched.Choice) sched.Plan {
+func withAll(p trial.Plan, c sched.Choice) trial.Plan {
 	p = Only(p, c, nil)
 	p.KeepAll(c, true)
 	return p
@@ -80,7 +80,7 @@ func Kinds(made []sched.Decision) []sched.Choice {
 
 // IsLateTimers reports whether a decision is the quirk that makes timers late.
 func IsLateTimers(d sched.Decision) bool {
-	return d.Choice == sched.ChooseQuirk && d.Nth == uint64(hook.LateTimers)
+	return d.Choice == sched.ChooseQuirk && d.Nth == uint64(sched.LateTimers)
 }
 
 // Faults counts the faults in the smallest run so far.

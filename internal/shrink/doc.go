@@ -1,6 +1,6 @@
 // Package shrink minimizes a failing run. It looks for the few random decisions that the failure
 // needs, and replaces the others by the default choice: no fault, no delay. Each attempt is a run
-// of the test under another [sched.Plan].
+// of the test under another [trial.Plan].
 //
 // A [Search] holds the smallest failing run so far, and the [Limit] on its reruns.
 // [Search.Minimize] applies the list of passes in pass.go. A pass only proposes plans: the search

@@ -79,8 +79,8 @@ func parse(words string) (list []sched.Decision) {
 }
 
 // search returns a search that starts from the fake's run under a plan and a scenario, or nil.
-func (f *fake) search(p *sched.Plan, scenario *point.Scenario) *Search {
-	p = scenario.Plan(*p)
+func (f *fake) search(p *trial.Plan, scenario *point.Scenario) *Search {
+	p = p.Taking(scenario)
 	target := f.summarize(trial.Input{Plan: p, Scenario: scenario})
 	return New(Options{Rerunner: f, Target: target, Start: Variant{Plan: *p, Scenario: scenario}})
 }
@@ -163,9 +163,9 @@ func (f *fake) follow(in trial.Input) (made []sched.Decision, taken *point.Scena
 		made = append(made, d)
 		words = append(words, word)
 	}
-	taken = stepsOf(in.Scenario).Taken(in.Plan)
+	taken = stepsOf(in.Scenario).Taken(in.Plan.Keep)
 	if taken != nil {
-		made = append(made, taken.Plan(sched.Plan{}).Keep...)
+		made = append(made, trial.Plan{}.Taking(taken).Keep...)
 		verbs := map[point.Kind]string{point.Crash: "crash@", point.PowerLoss: "unplug@"}
 		for _, step := range taken.Steps {
 			words = append(words, verbs[step.Kind]+step.Victim())

@@ -3,7 +3,6 @@ package shrink
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -72,7 +71,7 @@ func (s *Search) draws() []draw.Draw {
 // hold runs a variant of the smallest run with the numbers that the test has drawn there, dealt in the
 // first way. The other ways get a try if the variant leaves some numbers out. It returns the inputs that
 // repeat the run, and whether that has failed like the target.
-func (s *Search) hold(in trial.Input, draws []draw.Draw, ways ...func() dealing) (inputs []hook.Input, fails bool) {
+func (s *Search) hold(in trial.Input, draws []draw.Draw, ways ...func() dealing) (inputs []draw.Input, fails bool) {
 	first := s.runDealt(in, draws, ways[0])
 	if s.Fails(first.Summary) || !draw.Lacks(first.draws, draws) {
 		return draw.Changes(first.draws), s.Fails(first.Summary)
@@ -87,16 +86,16 @@ func (s *Search) hold(in trial.Input, draws []draw.Draw, ways ...func() dealing)
 
 // removeFaults tries the run with only some of the faults of Chaos, but with the same draws and calls.
 // It returns the plan of that run, and whether it has adopted it.
-func (s *Search) removeFaults(kept []sched.Decision, ways ...func() dealing) (p sched.Plan, adopted bool) {
+func (s *Search) removeFaults(kept []sched.Decision, ways ...func() dealing) (p trial.Plan, adopted bool) {
 	p = Only(s.plan, sched.ChooseFault, kept)
-	scenario := s.scenario.Taken(&p)
+	scenario := s.scenario.Taken(p.Keep)
 	loads := slices.DeleteFunc(slices.Clone(s.made), func(d sched.Decision) bool { return !trial.IsLoadAfterFaults(d) })
 	if p.KeepsAll(sched.ChooseOperation) {
 		p.Keep = append(slices.DeleteFunc(p.Keep, trial.IsLoadAfterFaults), loads...)
 	}
-	mayFail := len(loads) > 0 || trial.ScriptOf(&p) != nil
+	mayFail := len(loads) > 0 || p.Script != nil
 	if draws := s.draws(); len(draws) > 0 {
-		var inputs []hook.Input
+		var inputs []draw.Input
 		inputs, mayFail = s.hold(Variant{Plan: p, Scenario: scenario}.Input(), draws, ways...)
 		p = trial.WithInputs(p, inputs)
 	}
@@ -134,8 +133,8 @@ func (s *Search) releaseInputs() {
 	if s.opts.Slow {
 		most = 0
 	}
-	only := func(inputs []hook.Input) sched.Plan { return trial.WithInputs(s.plan, slices.Clone(inputs)) }
-	bisect(trial.InputsOf(&s.plan), most, s.opts.Rerunner.Width(), only, s.try)
+	only := func(inputs []draw.Input) trial.Plan { return trial.WithInputs(s.plan, slices.Clone(inputs)) }
+	bisect(s.plan.Inputs, most, s.opts.Rerunner.Width(), only, s.try)
 }
 
 // FailsWithoutFaults reports whether the run fails with the same draws and no fault of Chaos.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/sched"
 )
 
 // The numbers of reruns for each phase of an inputSearch.
@@ -23,7 +22,7 @@ const mostInputs = 12
 type Inputs struct {
 	Keys    []uint64
 	Lowered []draw.Draw // those that also fail with a smaller value, each with the smallest
-	Passing *sched.Plan // the smallest run with another value for one of them, if that passes
+	Passing *trial.Plan // the smallest run with another value for one of them, if that passes
 }
 
 // An inputSearch looks for the draws of the smallest run that its failure needs. Such a draw avoids the
@@ -31,7 +30,7 @@ type Inputs struct {
 type inputSearch struct {
 	*Search
 	run       []draw.Draw
-	witnesses []sched.Plan // other timings under which the run fails
+	witnesses []trial.Plan // other timings under which the run fails
 	needed    []neededDraw
 	left      int // reruns in this phase
 }
@@ -222,7 +221,7 @@ func (x *inputSearch) siteStarts(group []int) (starts []int) {
 // avoidsAlways reports whether a run with moved draws gets past the failure despite its faults, and whether
 // those under the other timings do too.
 func (x *inputSearch) avoidsAlways(r dealtRun, group []int, e end) bool {
-	recurs := func(p sched.Plan) bool { return x.Fails(x.move(p, group, e).Summary) }
+	recurs := func(p trial.Plan) bool { return x.Fails(x.move(p, group, e).Summary) }
 	failsLater := r.At > x.failure().At // a program may have another bug
 	avoids := (r.Passed || failsLater) && !r.lacksFault
 	return avoids && !slices.ContainsFunc(x.witnesses, recurs)
@@ -230,7 +229,7 @@ func (x *inputSearch) avoidsAlways(r dealtRun, group []int, e end) bool {
 
 // move runs a plan with some draws at an end. Their sites also give that to the draws beyond the
 // failure, any of which could cause it again.
-func (x *inputSearch) move(p sched.Plan, group []int, e end) dealtRun {
+func (x *inputSearch) move(p trial.Plan, group []int, e end) dealtRun {
 	const mostFurther = 1000 // a loop may draw until it gets another number
 	x.left--
 	return x.runDealt(trial.Input{Plan: &p}, x.moved(group, e), func() dealing {
@@ -263,7 +262,7 @@ func (x *inputSearch) moved(group []int, e end) []draw.Draw {
 
 // passing returns a plan that passes with another value for the first needed draw, or nil. Beside faults,
 // the run without one of those is the better contrast.
-func (x *inputSearch) passing(needed []neededDraw) *sched.Plan {
+func (x *inputSearch) passing(needed []neededDraw) *trial.Plan {
 	if len(needed) == 0 || x.Faults() > 0 {
 		return nil
 	}

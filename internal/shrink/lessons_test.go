@@ -69,7 +69,7 @@ func TestPostponedSearchContinues(t *testing.T) {
 	c := &counter{f, map[uint64]int{}}
 	var checkpoint *Checkpoint
 	for turn := 1; ; turn++ {
-		s := f.search(sched.Whole(), nil)
+		s := f.search(trial.WholePlan(), nil)
 		s.opts.Rerunner = c
 		s.opts.Slow = true
 		s.provisional = true

@@ -79,7 +79,7 @@ func TestPasses(t *testing.T) {
 				for host := range strings.FieldsSeq(tt.steps) {
 					scenario.Steps = append(scenario.Steps, afterSync(f.action(host)))
 				}
-				s := f.search(sched.Whole(), scenario.Taken(scenario.Plan(sched.Plan{})))
+				s := f.search(trial.WholePlan(), scenario.Taken(trial.Plan{}.Taking(scenario).Keep))
 				s.opts.Slow = tt.slow
 				s.opts.Suspects = []string{"pauses"}
 				s.listFaults()
@@ -116,7 +116,7 @@ func TestSettle(t *testing.T) {
 	for seed, want := range map[string]int{"fault:a": 50, chain: 30} {
 		f := &fake{decisions: parse(seed + " operation:put*200 loss:a*200")}
 		f.fails = func(r run) bool { return len(r) > len(f.decisions) && r.has(seed+" preempted") }
-		s := f.search(sched.Whole(), nil)
+		s := f.search(trial.WholePlan(), nil)
 		s.opts.Slow = true
 		s.limit = Limit{Runs: 30, CPU: 1}
 		s.Minimize()
@@ -132,7 +132,7 @@ func TestSearchGoesOnWhileItGains(t *testing.T) {
 	for needed, want := range map[string]int{"fault:a fault:b fault:c": 3, "": 123} {
 		f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40 fault:b fault:x*40 fault:c")}
 		f.fails = func(r run) bool { return len(r) > len(f.decisions) || needed != "" && r.has(needed) }
-		s := f.search(sched.Whole(), nil)
+		s := f.search(trial.WholePlan(), nil)
 		s.opts.Slow = true
 		s.limit = Limit{Fruitless: fruitless, CPU: 1}
 		s.Minimize()
@@ -147,7 +147,7 @@ func TestIsolated(t *testing.T) {
 	for runs, want := range map[int]bool{1: false, 15: true} {
 		f := &fake{decisions: parse("fault:a fault:x*2 operation:put*200")}
 		f.fails = func(r run) bool { return r.has("fault:a") && len(r) > 200 }
-		s := f.search(sched.Whole(), nil)
+		s := f.search(trial.WholePlan(), nil)
 		s.limit = Limit{Runs: runs, CPU: 1}
 		s.Minimize()
 		if !s.expired || s.isolated() != want {
@@ -160,7 +160,7 @@ func TestIsolated(t *testing.T) {
 func TestRefocusShortensLoad(t *testing.T) {
 	f := &fake{decisions: parse(chain + " operation:get*30 operation:repair")}
 	f.fails = func(r run) bool { return r.has(chain) || r.has("crash@g") && !r.has("operation:repair") }
-	s := f.search(sched.Whole(), nil)
+	s := f.search(trial.WholePlan(), nil)
 	s.opts.Slow = true
 	s.refocus(briefly)
 	if s.ChaosFaults() != 1 {
@@ -170,7 +170,7 @@ func TestRefocusShortensLoad(t *testing.T) {
 
 func TestStatistics(t *testing.T) {
 	f := &fake{decisions: parse("quirk:a fault:a fault:b loss:a"), fails: needs("fault:b", "crash@b")}
-	s := f.search(sched.Whole(), nil)
+	s := f.search(trial.WholePlan(), nil)
 	s.Minimize()
 	const want = "faults=2->1 others=2->0 reruns=10 quirks=1/1 noise=1/1 fault=1/4 loss=1/1 script=1/3"
 	if got := s.Statistics(); got != want {
@@ -181,7 +181,7 @@ func TestStatistics(t *testing.T) {
 func TestShortenStalls(t *testing.T) {
 	f := &fake{decisions: parse("stall:a=40ms")}
 	f.fails = func(r run) bool { return parse(r[0])[0].Delay > 1234*time.Microsecond }
-	s := f.search(sched.Whole(), nil)
+	s := f.search(trial.WholePlan(), nil)
 	s.ShortenStalls()
 	if got := Stalled(s.made); got != 1300*time.Microsecond {
 		t.Errorf("got a stall of %v, want 1.3ms", got)
@@ -193,7 +193,7 @@ func TestRemoveShifter(t *testing.T) {
 	for name, shifts := range map[string]bool{"shifter": true, "cause": false} {
 		f := &fake{decisions: parse("fault:a latency:a")}
 		f.fails = func(r run) bool { return r.has("fault:a") || shifts && r.has("latency:a preempted") }
-		s := f.search(sched.Whole(), nil)
+		s := f.search(trial.WholePlan(), nil)
 		s.plan = Only(s.plan, sched.ChooseLatency, nil)
 		if found := s.RemoveShifter(); found != shifts || (s.ChaosFaults() == 0) != shifts {
 			t.Errorf("%s: got %t, with %d faults left", name, found, s.ChaosFaults())

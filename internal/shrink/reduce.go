@@ -3,6 +3,7 @@ package shrink
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -128,7 +129,7 @@ func (s *Search) reduce(c sched.Choice) {
 // bisect keeps those of a chronological list of decisions that the failure needs. If more than most
 // are needed, the rest stay.
 func (s *Search) bisect(c sched.Choice, list []sched.Decision, most int) {
-	only := func(kept []sched.Decision) sched.Plan { return Only(s.plan, c, kept) }
+	only := func(kept []sched.Decision) trial.Plan { return Only(s.plan, c, kept) }
 	needed, ok := bisect(list, most, s.opts.Rerunner.Width(), only, s.try)
 	if ok && s.plan.KeepsAll(c) { // list them, so that a changed program does not get others
 		s.try(only(needed))

@@ -83,7 +83,7 @@ func (s *Search) trimFaults() {
 	s.expectFailure()
 	sort.Search(len(faults)-1, func(last int) bool {
 		p := Only(plan, sched.ChooseFault, faults[:last+1])
-		return s.tryScenario(p, scenario.Taken(&p))
+		return s.tryScenario(p, scenario.Taken(p.Keep))
 	})
 }
 
@@ -118,8 +118,8 @@ func (s *Search) searchAgain(list []attempt) *attempt {
 }
 
 // tryScenario adopts a plan with another scenario, which may be nil, if their run fails.
-func (s *Search) tryScenario(p sched.Plan, scenario *point.Scenario) bool {
-	req := trial.Input{Plan: scenario.Plan(p), Scenario: scenario}
+func (s *Search) tryScenario(p trial.Plan, scenario *point.Scenario) bool {
+	req := trial.Input{Plan: p.Taking(scenario), Scenario: scenario}
 	if scenario == nil {
 		req.Scenario = new(point.Scenario) // not that of the search
 	}

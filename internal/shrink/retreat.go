@@ -26,7 +26,7 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 	s.smallest = nil
 	s.countAs("retreat", func() {
 		variant := func(i int) Variant { return list[i] }
-		fails := func(v Variant, _ ...Variant) bool { return s.tryScenario(v.Plan, v.Scenario.Taken(&v.Plan)) }
+		fails := func(v Variant, _ ...Variant) bool { return s.tryScenario(v.Plan, v.Scenario.Taken(v.Plan.Keep)) }
 		Boundary(0, len(list)-1, 1, variant, fails)
 	})
 }
@@ -57,6 +57,6 @@ func (s *Search) Brief() (v Variant, ok bool) {
 
 // Input returns the request for the variant, without the steps that its plan leaves out.
 func (v Variant) Input() trial.Input {
-	taken := v.Scenario.Taken(&v.Plan)
-	return trial.Input{Plan: taken.Plan(v.Plan), Scenario: taken}
+	taken := v.Scenario.Taken(v.Plan.Keep)
+	return trial.Input{Plan: v.Plan.Taking(taken), Scenario: taken}
 }

@@ -19,7 +19,7 @@ const (
 // A sampler draws runs that resemble a failing one, but have fewer faults. They keep its seed, which
 // has also chosen the configuration and the workload.
 type sampler struct {
-	plan     sched.Plan
+	plan     trial.Plan
 	scenario *point.Scenario  // or nil
 	faults   []sched.Decision // of the run
 	acts     []*track.Act
@@ -66,21 +66,21 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 type sample struct {
 	name  string  // as for a pass
 	share float64 // of the work, until hits raise it
-	draw  func(*sampler, sched.Plan) trial.Input
+	draw  func(*sampler, trial.Plan) trial.Input
 }
 
 // samples lists the ways that take turns, since none is best for all failures. Bold ones, which keep
 // only a few faults, tend to succeed soon or never. So those in cautious.go get the larger shares.
 var samples = []*sample{
 	{"unlikely", 4, (*sampler).withoutUnlikely},
-	{"last", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.lastActs(1)) }},
-	{"noisy", 1, func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
-	{"restart", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.afterRestart(2)) }},
-	{"four", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.someActs(4)) }},
+	{"last", 1, func(m *sampler, p trial.Plan) trial.Input { return m.short(quiet(p), m.lastActs(1)) }},
+	{"noisy", 1, func(m *sampler, p trial.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
+	{"restart", 1, func(m *sampler, p trial.Plan) trial.Input { return m.short(p, m.afterRestart(2)) }},
+	{"four", 1, func(m *sampler, p trial.Plan) trial.Input { return m.short(quiet(p), m.someActs(4)) }},
 	{"span", 3, (*sampler).withoutSpan},
-	{"window", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.window()) }},
+	{"window", 1, func(m *sampler, p trial.Plan) trial.Input { return m.short(p, m.window()) }},
 	{"thin", 2, (*sampler).withoutKind},
-	{"two", 1, func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1+m.random.N(2))) }},
+	{"two", 1, func(m *sampler, p trial.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1+m.random.N(2))) }},
 	{"splice", 1, (*sampler).splice},
 	{"most", 1, (*sampler).most},
 }
@@ -103,7 +103,7 @@ var faithfulSamples = []*sample{
 }
 
 func faithful(choose func(*sampler, int) []*track.Act, n int) *sample {
-	return &sample{name: "faithful", draw: func(m *sampler, _ sched.Plan) trial.Input {
+	return &sample{name: "faithful", draw: func(m *sampler, _ trial.Plan) trial.Input {
 		return m.cued(quiet(m.plan), m.cues(choose(m, n)))
 	}}
 }
@@ -139,26 +139,26 @@ func (m *sampler) attempts(l *lessons, n int) (list []attempt) {
 	return list
 }
 
-func (m *sampler) draw(s *sample, p sched.Plan) attempt {
+func (m *sampler) draw(s *sample, p trial.Plan) attempt {
 	m.omitted = nil
 	in := s.draw(m, p)
 	return attempt{Input: in, key: in.Key(), sample: s, omitted: m.omitted}
 }
 
 // quiet returns p without packet loss and stalls. Few failures need them, and they are hard to remove later.
-func quiet(p sched.Plan) sched.Plan {
+func quiet(p trial.Plan) trial.Plan {
 	return Only(Only(p, sched.ChooseLoss, nil), sched.ChooseStall, nil)
 }
 
 // cued returns an attempt with cues in place of the run's faults.
-func (m *sampler) cued(p sched.Plan, cues []point.Cue) trial.Input {
+func (m *sampler) cued(p trial.Plan, cues []point.Cue) trial.Input {
 	scenario := &point.Scenario{Cues: cues, Chaos: m.acts[0].Chaos}
 	p = Only(withoutActs(p, m.acts), sched.ChooseFault, nil)
-	return trial.Input{Plan: scenario.Plan(p), Scenario: scenario}
+	return trial.Input{Plan: p.Taking(scenario), Scenario: scenario}
 }
 
 // repeated returns an attempt that has some acts at a random earlier time, and then several times more.
-func (m *sampler) repeated(p sched.Plan, acts []*track.Act) trial.Input {
+func (m *sampler) repeated(p trial.Plan, acts []*track.Act) trial.Input {
 	cues := m.cues(acts)
 	if len(cues) > 0 {
 		cues[0].Delay = time.Duration(float64(cues[0].Delay) * m.random.Float64())
@@ -171,7 +171,7 @@ func (m *sampler) repeated(p sched.Plan, acts []*track.Act) trial.Input {
 
 // short is like repeated, but has its acts early and close together, and then ends the load. That takes
 // less time, and leaves fewer operations to repair the damage.
-func (m *sampler) short(p sched.Plan, acts []*track.Act) trial.Input {
+func (m *sampler) short(p trial.Plan, acts []*track.Act) trial.Input {
 	const rounds = 3
 	cues := m.cues(acts)
 	if m.rest == 0 || len(cues) == 0 {
@@ -207,7 +207,7 @@ func (m *sampler) endingAfter(in trial.Input, a *track.Act, at time.Duration) tr
 }
 
 // most returns an attempt for a failure to which many faults contribute.
-func (m *sampler) most(p sched.Plan) trial.Input {
+func (m *sampler) most(p trial.Plan) trial.Input {
 	return m.short(p, m.someActs(min((m.size+2)/2, 2*maxCues)))
 }
 
@@ -310,7 +310,7 @@ func repeat(round []point.Cue, limit int, random *sched.Stream) (cues []point.Cu
 // Resample returns the nth search, from 1, for the failure of a scenario in a changed program. It
 // repeats the faults on any host that gets to their points, with the whole workload and random timing.
 // A fix tends to move lines, so half of the searches take any line of the same function.
-func Resample(s *point.Scenario, n uint64) (*sched.Plan, *point.Scenario) {
+func Resample(s *point.Scenario, n uint64) (*trial.Plan, *point.Scenario) {
 	const lines = 30
 	random := sched.NewStream(n, "resample")
 	var round []point.Cue
@@ -327,8 +327,8 @@ func Resample(s *point.Scenario, n uint64) (*sched.Plan, *point.Scenario) {
 			cue.Nth += random.N(lines)
 		}
 	}
-	p := Only(*sched.Whole(), sched.ChooseFault, nil)
+	p := Only(*trial.WholePlan(), sched.ChooseFault, nil)
 	p.Salt = n
 	resampled := &point.Scenario{Cues: cues, Chaos: s.Chaos}
-	return resampled.Plan(p), resampled
+	return p.Taking(resampled), resampled
 }

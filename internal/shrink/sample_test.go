@@ -75,7 +75,7 @@ func (c *cutter) RunAll(list []trial.Input) []trial.Summary {
 
 func TestOnlyAttemptsHaveAHorizon(t *testing.T) {
 	c := &cutter{fake: &fake{decisions: parse("fault:x*9 fault:a"), fails: needs("fault:a")}}
-	s := c.search(sched.Whole(), nil)
+	s := c.search(trial.WholePlan(), nil)
 	s.opts.Rerunner = c
 	s.opts.Slow = true
 	s.opts.Target.At = 12 * time.Second

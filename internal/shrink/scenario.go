@@ -99,7 +99,7 @@ func (s *Search) history() ([]*track.Act, []track.Visit) {
 }
 
 // withoutActs returns a plan without the steps of a scenario, and without the faults of some acts.
-func withoutActs(p sched.Plan, acts []*track.Act) sched.Plan {
+func withoutActs(p trial.Plan, acts []*track.Act) trial.Plan {
 	p.Keep = slices.DeleteFunc(slices.Clone(p.Keep), func(d sched.Decision) bool {
 		return point.IsStepDecision(d) || slices.ContainsFunc(acts, func(a *track.Act) bool {
 			return d.Choice == sched.ChooseFault && a.Decision.Key == d.Key && a.Decision.Nth == d.Nth ||
@@ -116,12 +116,12 @@ type writer struct {
 	drafts []draft
 }
 
-func (w *writer) request(drafts []draft, rest sched.Plan) trial.Input {
+func (w *writer) request(drafts []draft, rest trial.Plan) trial.Input {
 	s := &point.Scenario{Chaos: w.chaos}
 	for _, d := range drafts {
 		s.Steps = append(s.Steps, d.Step)
 	}
-	return trial.Input{Plan: s.Plan(rest), Scenario: s}
+	return trial.Input{Plan: rest.Taking(s), Scenario: s}
 }
 
 // adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
@@ -155,7 +155,7 @@ func (w *writer) try(drafts []draft) bool {
 }
 
 // redrawPower returns a plan under which power losses have their nth other outcome.
-func redrawPower(p sched.Plan, n uint64) sched.Plan {
+func redrawPower(p trial.Plan, n uint64) trial.Plan {
 	p = withAll(p, sched.ChoosePower)
 	p.Salt += n
 	return p
@@ -251,7 +251,7 @@ func round(d time.Duration) time.Duration {
 //
 // A fix often changes a file by other calls, such as a rename instead of a truncation. So half of
 // the variations move the steps at a change of a file to any change of that file.
-func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scenario) {
+func Variation(p trial.Plan, s *point.Scenario, n int) (*trial.Plan, *point.Scenario) {
 	p = trial.WithLoadEnd(p, 0) // a step may come later
 	p.Salt += uint64(n)         //nolint:gosec // n is positive
 	kinds := []sched.Choice{sched.ChoosePower, sched.ChooseLatency, sched.ChooseTime, sched.ChooseRule}
@@ -292,6 +292,6 @@ func visitShift(n int) int {
 }
 
 // NeedsSchedule reports whether a minimized plan depends on the order or the stalls of goroutines.
-func NeedsSchedule(p *sched.Plan) bool {
+func NeedsSchedule(p *trial.Plan) bool {
 	return !slices.Equal(p.Calm, DefaultSchedule()) || len(p.Deviations) > 0 || p.KeepsAll(sched.ChooseStall) || len(Of(sched.ChooseStall, p.Keep)) > 0
 }

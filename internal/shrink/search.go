@@ -41,7 +41,7 @@ type Search struct {
 	patience    time.Duration // grows with what passing reruns need
 	provisional bool
 
-	plan      sched.Plan
+	plan      trial.Plan
 	scenario  *point.Scenario
 	made      []sched.Decision
 	runs      int
@@ -81,13 +81,13 @@ func New(opts Options) *Search {
 func (s *Search) Options() Options { return s.opts }
 
 // Plan returns the smallest plan so far that fails like the target.
-func (s *Search) Plan() sched.Plan { return s.plan }
+func (s *Search) Plan() trial.Plan { return s.plan }
 
 // Scenario returns the one that the plan's steps belong to, or nil. It applies to requests without one.
 func (s *Search) Scenario() *point.Scenario { return s.scenario }
 
 // Steps returns the part of the scenario that the plan takes, or nil.
-func (s *Search) Steps() *point.Scenario { return s.scenario.Taken(&s.plan) }
+func (s *Search) Steps() *point.Scenario { return s.scenario.Taken(s.plan.Keep) }
 
 // Made returns the decisions under the plan, up to the failure.
 func (s *Search) Made() []sched.Decision { return s.made }
@@ -109,7 +109,7 @@ func (s *Search) Allow(l Limit) { s.limit = l }
 
 // Accept takes a plan that the caller has seen fail, with the decisions of that run. The search is no
 // longer provisional.
-func (s *Search) Accept(p sched.Plan, made []sched.Decision) {
+func (s *Search) Accept(p trial.Plan, made []sched.Decision) {
 	s.plan = p
 	s.made = made
 	s.provisional = false
@@ -137,7 +137,7 @@ type Limit struct {
 
 // A Variant is a run of the search's seed.
 type Variant struct {
-	Plan     sched.Plan
+	Plan     trial.Plan
 	Scenario *point.Scenario // or nil
 }
 
@@ -297,7 +297,7 @@ func (s *Search) RunApart(req trial.Request) *trial.Outcome {
 }
 
 // adopt makes a run the smallest so far, if it has failed like the target.
-func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) bool {
+func (s *Search) adopt(p trial.Plan, scenario *point.Scenario, r trial.Summary) bool {
 	if !s.Fails(r) {
 		return false
 	}
@@ -320,7 +320,7 @@ func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) 
 func (s *Search) failure() *trial.Summary { return cmp.Or(s.smallest, &s.opts.Target) }
 
 // try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
-func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
+func (s *Search) try(p trial.Plan, next ...trial.Plan) bool {
 	var others []trial.Input
 	for i := range next {
 		others = append(others, trial.Input{Plan: &next[i]})

@@ -22,7 +22,7 @@ func failedWith(message string) trial.Summary {
 
 // minimize minimizes a run with the first n decisions of a fake.
 func minimize(f *fake, n int) *Search {
-	s := f.search(sched.Whole(), nil)
+	s := f.search(trial.WholePlan(), nil)
 	s.made = s.made[:n]
 	s.Minimize()
 	return s
@@ -84,7 +84,7 @@ func TestConsequenceOfAnotherBugIsNotTheFailure(t *testing.T) {
 
 func TestNoTime(t *testing.T) {
 	f := &fake{decisions: parse("loss:a*3"), fails: needs("")}
-	s := f.search(sched.Whole(), nil)
+	s := f.search(trial.WholePlan(), nil)
 	s.limit.Deadline = time.Unix(1, 0)
 	s.Minimize()
 	if !s.expired || !s.plan.Kinds[sched.ChooseLoss] || s.plan.Calm != nil || !slices.Equal(s.made, f.decisions) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -46,7 +47,7 @@ func (s *Search) shortenStalls() {
 		return
 	}
 	for i := range list {
-		with := func(n int) sched.Plan {
+		with := func(n int) trial.Plan {
 			changed := slices.Clone(list)
 			changed[i].Delay = lengths[n]
 			return Only(s.plan, sched.ChooseStall, changed)

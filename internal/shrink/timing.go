@@ -21,7 +21,7 @@ func (s *Search) timings() uint64 {
 }
 
 // retimed returns p with its nth other schedule, and with random latencies.
-func retimed(p sched.Plan, n uint64) sched.Plan {
+func retimed(p trial.Plan, n uint64) trial.Plan {
 	p.Salt += n
 	p.Calm = nil
 	p.Deviations = nil
@@ -35,11 +35,11 @@ func (s *Search) RemoveShifter() (found bool) {
 	faults := Of(sched.ChooseFault, s.made)
 	s.countAs("timings", func() {
 		for i := 0; i < len(faults) && !found; i++ {
-			var without sched.Plan
+			var without trial.Plan
 			without, found = s.removeFaults(slices.Delete(slices.Clone(faults), i, i+1), held, latestFirst)
 			attempts := max(s.timings()/uint64(len(faults)), 2)
 			for n := uint64(1); n <= attempts && !found; n++ {
-				found = s.tryScenario(retimed(without, n), s.scenario.Taken(&without))
+				found = s.tryScenario(retimed(without, n), s.scenario.Taken(without.Keep))
 			}
 		}
 	})

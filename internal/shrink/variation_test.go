@@ -3,8 +3,8 @@ package shrink
 import (
 	"testing"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/sched"
 )
 
 // An edit that adds a request to each round moves a step of round ten by ten visits.
@@ -19,7 +19,7 @@ func TestVariationsFollowLateStep(t *testing.T) {
 	scenario := &point.Scenario{Steps: []point.Step{step}}
 	tried := map[int]bool{}
 	for n := 1; n <= variations; n++ {
-		_, varied := Variation(sched.Plan{}, scenario, n)
+		_, varied := Variation(trial.Plan{}, scenario, n)
 		tried[varied.Steps[0].Nth] = true
 	}
 	for visit := savedVisit - 1; visit <= savedVisit+rounds; visit++ {

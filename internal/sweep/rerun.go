@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
@@ -56,13 +55,7 @@ func (r *Rerunner) job(req trial.Input) []byte {
 }
 
 func rerunJob(seed uint64, req trial.Input) Job {
-	job := Job{Seed: seed, Rerun: &req, Plan: (*planFields)(req.Plan)}
-	if req.Plan != nil {
-		job.LoadEnd = hook.Of(req.Plan).LoadEnd
-		job.Inputs = hook.Of(req.Plan).Inputs
-		job.Script = hook.Of(req.Plan).Script
-	}
-	return job
+	return Job{Seed: seed, Rerun: &req, Plan: (*planFields)(req.Plan)}
 }
 
 // Width counts this process and the workers that have reproduced the failure so far.

@@ -54,7 +54,7 @@ func TestRerunner(t *testing.T) {
 	r = p.Rerunner(failed, trial.Input{}, local)
 	wantWidth(r, 3)
 	drop := []sched.Decision{{Key: math.MaxUint64, About: "a > b", At: 5}}
-	got := r.RunAll([]trial.Input{{}, {Future: exits}, {Plan: new(trial.WithLoadEnd(sched.Plan{Drop: drop}, time.Second))}})
+	got := r.RunAll([]trial.Input{{}, {Future: exits}, {Plan: new(trial.WithLoadEnd(trial.Plan{Plan: sched.Plan{Drop: drop}}, time.Second))}})
 	if !reflect.DeepEqual(got[:2], []trial.Summary{failed.Summary(), {}}) || !slices.Equal(got[2].Decisions, drop) {
 		t.Errorf("got the summaries %+v", got)
 	}

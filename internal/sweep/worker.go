@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/calls"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
@@ -25,20 +23,16 @@ import (
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/testbin"
-	"github.com/dstkit/dst/sched"
 )
 
 // A Job is a run that is requested from a worker.
 type Job struct {
 	Seed    uint64
-	Rerun   *trial.Input  `json:",omitzero"` // nil for a seed's first run
-	Plan    *planFields   `json:",omitzero"` // carries Rerun.Plan
-	LoadEnd time.Duration `json:",omitzero"` // of that plan
-	Inputs  []hook.Input  `json:",omitzero"` // likewise
-	Script  *calls.Script `json:",omitzero"` // likewise
-	Until   int64         `json:",omitzero"` // that of the sweep, in Unix milliseconds
-	Digests []uint32      `json:",omitzero"` // of the steps with which to compare a rerun
-	Memory  int64         `json:",omitzero"` // see [trial.Request]
+	Rerun   *trial.Input `json:",omitzero"` // nil for a seed's first run
+	Plan    *planFields  `json:",omitzero"` // carries Rerun.Plan
+	Until   int64        `json:",omitzero"` // that of the sweep, in Unix milliseconds
+	Digests []uint32     `json:",omitzero"` // of the steps with which to compare a rerun
+	Memory  int64        `json:",omitzero"` // see [trial.Request]
 }
 
 // A Result is what a job returns.
@@ -64,7 +58,7 @@ type Result struct {
 }
 
 // planFields is encoded field by field, since the text form of a plan omits some.
-type planFields sched.Plan
+type planFields trial.Plan
 
 // workVar holds the [artifact.Test] that a worker serves, as JSON.
 const workVar = "DST_WORK"
@@ -95,12 +89,7 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 	TakeOutput()
 	for j := (Job{}); jobs.Decode(&j) == nil; j = (Job{}) {
 		if j.Rerun != nil {
-			j.Rerun.Plan = (*sched.Plan)(j.Plan)
-		}
-		if j.Plan != nil {
-			hook.Of(j.Rerun.Plan).LoadEnd = j.LoadEnd
-			hook.Of(j.Rerun.Plan).Inputs = j.Inputs
-			hook.Of(j.Rerun.Plan).Script = j.Script
+			j.Rerun.Plan = (*trial.Plan)(j.Plan)
 		}
 		r, announcement := run(j)
 		if announcement != "" {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/kernel/installed"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 	"github.com/dstkit/dst/simpostgres"
 	"github.com/dstkit/dst/simredis"
 	"github.com/jackc/pgx/v5"

@@ -35,9 +35,6 @@ type Run struct {
 	Refuse func(message string)                // ends the run, since the test or its profile is wrong
 }
 
-// Attach returns the Run of the current world, for a generated workload. Package dst sets it.
-var Attach func() *Run
-
 // A Host has the texts by which a call can name a host.
 type Host struct {
 	Name, Addr string

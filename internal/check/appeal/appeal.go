@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/simnet"
 )
 
 // An appeal is a row of the table.
@@ -176,7 +176,7 @@ func (h *hearing) consult(in trial.Input) evidence {
 // under returns the input for a replacement with other terms. It is searched for a retry anew.
 func (h *hearing) under(terms trial.Terms) *trial.Input {
 	in := h.in
-	in.Watch.Retry = hook.Rally{}
+	in.Watch.Retry = simnet.Rally{}
 	in.Terms = terms
 	return &in
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/recovery"
@@ -45,7 +44,7 @@ var (
 
 	loud = evidence{
 		failed: true, failures: []event.Failure{stall},
-		Facts: trial.Facts{Traffic: hook.Traffic{Packets: 100}},
+		Facts: trial.Facts{Traffic: trial.Traffic{Packets: 100}},
 	}
 )
 
@@ -59,18 +58,18 @@ var examples = []example{{
 	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(evidence{}),
 }, {
 	appeal: "usual traffic", name: "as loud without faults",
-	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 60}}}),
-	want: under(trial.Terms{Quiet: hook.AllowNoise}),
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{Packets: 60}}}),
+	want: under(trial.Terms{Quiet: trial.AllowNoise}),
 }, {
 	appeal: "usual traffic", name: "the new cluster is as loud at times",
-	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{MaxPackets: 100}}}),
-	want: under(trial.Terms{Quiet: hook.AllowNoise}),
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{MaxPackets: 100}}}),
+	want: under(trial.Terms{Quiet: trial.AllowNoise}),
 }, {
 	appeal: "usual traffic", name: "another failure during the wait",
 	run: evidence{failed: true, failures: []event.Failure{wrong}, Facts: loud.Facts},
 }, {
 	appeal: "usual traffic", name: "quiet without faults",
-	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 40}}}),
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{Packets: 40}}}),
 }, {
 	appeal: "stop order", name: "only after another host",
 	run: checked(lastStop, badStop), control: always(evidence{}),
@@ -250,7 +249,7 @@ func TestRerunsShareControlRuns(t *testing.T) {
 	var l usualErrors
 	s := Settler{Control: l.control}
 	for salt := range uint64(3) {
-		if s.Settle(7, trial.Request{Input: trial.Input{Plan: &sched.Plan{Salt: salt}}}, l.run).Failed() {
+		if s.Settle(7, trial.Request{Input: trial.Input{Plan: &trial.Plan{Plan: sched.Plan{Salt: salt}}}}, l.run).Failed() {
 			t.Fatal("the run was not replaced")
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
@@ -29,14 +28,14 @@ func usualTraffic(h *hearing) *trial.Input {
 	if last := &h.run.failures[len(h.run.failures)-1]; !isStall(last) && !seen.Growing {
 		return nil // another failure has ended the wait
 	}
-	usual := h.consultOperations(trial.Terms{Quiet: hook.SurveyTraffic, FullMix: true}).Traffic
+	usual := h.consultOperations(trial.Terms{Quiet: trial.SurveyTraffic, FullMix: true}).Traffic
 	switch {
 	case seen.Packets <= usual.MaxPackets:
 	case seen.Packets <= 2*usual.Packets && seen.Bursts <= usual.MaxBursts:
 	default:
 		return nil
 	}
-	terms.Quiet = hook.AllowNoise
+	terms.Quiet = trial.AllowNoise
 	return h.under(terms)
 }
 

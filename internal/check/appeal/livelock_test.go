@@ -3,9 +3,10 @@ package appeal
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
 func init() {
@@ -15,7 +16,7 @@ func init() {
 
 // rushed returns a run that has ended at some time, in a rush.
 func rushed(start, end time.Duration, steps uint64) evidence {
-	return evidence{elapsed: end, Facts: trial.Facts{Rush: hook.Rush{Start: start, Steps: steps}}}
+	return evidence{elapsed: end, Facts: trial.Facts{Rush: sched.Rush{Start: start, Steps: steps}}}
 }
 
 func livelockExamples() []example {
@@ -55,9 +56,9 @@ func livelockExamples() []example {
 }
 
 func retryExamples() []example {
-	rally := hook.Rally{Client: "api", Server: "db", Start: time.Second, At: 1100 * time.Millisecond, End: 2 * time.Second, Step: 7, RoundTrips: 1000}
+	rally := simnet.Rally{Client: "api", Server: "db", Start: time.Second, At: 1100 * time.Millisecond, End: 2 * time.Second, Step: 7, RoundTrips: 1000}
 	afterFault := evidence{Facts: trial.Facts{FirstFault: time.Second, Rally: rally}}
-	controls := func(faster uint64, faultFree hook.Rally) func(trial.Input) evidence {
+	controls := func(faster uint64, faultFree simnet.Rally) func(trial.Input) evidence {
 		return func(in trial.Input) evidence {
 			if in.Terms.FaultFree {
 				return evidence{Facts: trial.Facts{Rally: faultFree}}
@@ -67,11 +68,11 @@ func retryExamples() []example {
 	}
 	return []example{{
 		appeal: "retry", name: "grows with the outage",
-		run: afterFault, control: controls(boundlessTrips, hook.Rally{}),
+		run: afterFault, control: controls(boundlessTrips, simnet.Rally{}),
 		want: &trial.Input{Watch: trial.Watch{Retry: rally}},
 	}, {
 		appeal: "retry", name: "bounded",
-		run: afterFault, control: controls(2*rally.RoundTrips, hook.Rally{}),
+		run: afterFault, control: controls(2*rally.RoundTrips, simnet.Rally{}),
 	}, {
 		appeal: "retry", name: "also without faults",
 		run: afterFault, control: controls(boundlessTrips, rally),

@@ -1,8 +1,8 @@
 package appeal
 
 import (
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/simnet"
 )
 
 // boundlessTrips is the least number of round trips at which a retry counts as unbounded.
@@ -30,7 +30,7 @@ func retry(h *hearing) *trial.Input {
 // growsWithOutage makes the outage last for far more round trips, by making those faster. Work, a bounded
 // retry and one that pauses then make about as many as before. So does a service that only follows the
 // test's clients, since those are paused.
-func (h *hearing) growsWithOutage(rally hook.Rally) bool {
+func (h *hearing) growsWithOutage(rally simnet.Rally) bool {
 	speedup := trial.Speedup{
 		From: rally.At, Until: rally.End, Client: rally.Client, Server: rally.Server,
 		RoundTrips: max(boundlessTrips, growthFactor*rally.RoundTrips),
@@ -39,4 +39,4 @@ func (h *hearing) growsWithOutage(rally hook.Rally) bool {
 }
 
 // isLike reports whether the rally of a fault-free run is long enough to explain another.
-func isLike(usual, rally hook.Rally) bool { return growthFactor*usual.RoundTrips > rally.RoundTrips }
+func isLike(usual, rally simnet.Rally) bool { return growthFactor*usual.RoundTrips > rally.RoundTrips }

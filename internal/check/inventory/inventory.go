@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/sched"
@@ -73,8 +72,8 @@ func New(w *sched.World) *Inventory { return &Inventory{world: w} }
 func (in *Inventory) Watch(t descriptor.Table) { t.WatchOpens(in.lineage) }
 
 // lineage returns the calling goroutine and its creators, up to the first that is in the program.
-func (in *Inventory) lineage() (list []hook.Goroutine) {
-	for g := range hook.Of(in.world).Inspector.Lineage {
+func (in *Inventory) lineage() (list []sched.Inspected) {
+	for g := range in.world.Lineage {
 		list = append(list, *g)
 		if slices.ContainsFunc(g.Stack, func(pc uintptr) bool { return resolve(pc).inProgram }) {
 			break
@@ -85,7 +84,7 @@ func (in *Inventory) lineage() (list []hook.Goroutine) {
 
 // FindLost collects garbage. Lists that directly follow it show the goroutines that nothing can wake,
 // and the descriptors that nothing refers to. It takes time in proportion to the whole heap.
-func (in *Inventory) FindLost() { hook.Of(in.world).Inspector.FindLost() }
+func (in *Inventory) FindLost() { sched.FindLost() }
 
 // FindHolders lets the lists that directly follow it show who holds the locks that goroutines need. It
 // requires [sched.World.NoteUses].
@@ -114,7 +113,7 @@ func (in *Inventory) Descriptors(t descriptor.Table) (list []Descriptor) {
 // out those on which the simulator runs the threads of an installed program.
 func (in *Inventory) Goroutines(p *sched.Process) (list []Goroutine) {
 	native := func(pc uintptr) bool { return resolve(pc).native }
-	for g := range hook.Of(in.world).Inspector.Goroutines(p) {
+	for g := range p.Inspect() {
 		if g.Number != sched.CurrentGoroutine() && !slices.ContainsFunc(g.Stack, native) {
 			list = append(list, in.goroutine(g))
 		}
@@ -126,7 +125,7 @@ func (in *Inventory) Goroutines(p *sched.Process) (list []Goroutine) {
 // Current returns the calling goroutine.
 func (in *Inventory) Current() Goroutine { return in.goroutine(&in.lineage()[0]) }
 
-func (in *Inventory) goroutine(raw *hook.Goroutine) Goroutine {
+func (in *Inventory) goroutine(raw *sched.Inspected) Goroutine {
 	g := Goroutine{
 		Stack: in.stack(raw.ID, raw.Stack), Number: raw.Number, State: raw.Reason, Lost: raw.Lost,
 		Parent: raw.Parent, Holder: in.holders[raw.Number],

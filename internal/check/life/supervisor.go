@@ -5,8 +5,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -43,7 +43,7 @@ type World interface {
 // A Machine is what a [Supervisor] observes of a host.
 type Machine interface {
 	Paused() bool
-	Pauses() hook.Pauses                   // of the latest boot
+	Pauses() witness.Pauses                // of the latest boot
 	Listened() (at time.Duration, ok bool) // when the latest boot first listened on a port
 	Stack() *simnet.Stack
 }

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
 )
 
 // ownLimit names the settings with which a test accepts a loop.
@@ -25,7 +25,7 @@ type busyLine struct {
 }
 
 // busyLines returns the lines of the samples, starting with the busiest. StackOf selects the frames that count.
-func busyLines(samples []hook.Sample, stackOf func([]uintptr) []event.Frame) (lines []busyLine) {
+func busyLines(samples []sched.Sample, stackOf func([]uintptr) []event.Frame) (lines []busyLine) {
 	for _, s := range samples {
 		stack := stackOf(s.Stack)
 		if len(stack) == 0 {
@@ -44,8 +44,8 @@ func busyLines(samples []hook.Sample, stackOf func([]uintptr) []event.Frame) (li
 
 // retryLines returns the busy lines of a host that retries. It prefers the user's own code, since a client
 // library makes more steps than the loop that calls it.
-func retryLines(samples []hook.Sample, host string) []busyLine {
-	samples = slices.DeleteFunc(slices.Clone(samples), func(s hook.Sample) bool { return s.Host != host })
+func retryLines(samples []sched.Sample, host string) []busyLine {
+	samples = slices.DeleteFunc(slices.Clone(samples), func(s sched.Sample) bool { return s.Host != host })
 	if own := busyLines(samples, ownStack); len(own) > 0 {
 		return own
 	}
@@ -87,7 +87,7 @@ func (l busyLine) String() string {
 }
 
 // LocateSpin completes the failure of a goroutine that spins, from samples of its stack.
-func LocateSpin(f event.Failure, host string, samples []hook.Sample) event.Failure {
+func LocateSpin(f event.Failure, host string, samples []sched.Sample) event.Failure {
 	f.Stack = loopStack(samples)
 	if len(f.Stack) == 0 {
 		return f
@@ -106,7 +106,7 @@ func LocateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 
 // loopStack returns the stack of the loop in which a goroutine was sampled. The loop is in the
 // outermost function whose line varies, and the stack starts at the busiest line there.
-func loopStack(samples []hook.Sample) (loop []event.Frame) {
+func loopStack(samples []sched.Sample) (loop []event.Frame) {
 	var stacks [][]event.Frame
 	for _, s := range samples {
 		if stack := event.ProgramStack(s.Stack); len(stack) > 0 {
@@ -136,7 +136,7 @@ func loopStack(samples []hook.Sample) (loop []event.Frame) {
 }
 
 // LocateExcess completes the failure of a run that has exceeded a limit, or that its watch has stopped.
-func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *trial.Outcome) event.Failure {
+func LocateExcess(f event.Failure, excess sched.Excess, watch trial.Watch, out *trial.Outcome) event.Failure {
 	const shownLines = 4
 	lines := busyLines(excess.Samples, event.ProgramStack)
 	retry := watch.Retry

@@ -3,7 +3,6 @@ package livelock
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -30,7 +29,7 @@ func Watch(test Test, net *simnet.Network, limits limit.Set, watch trial.Watch, 
 	if !leavesSteps(sw) {
 		return
 	}
-	hook.Of(net).Scripted = test.IsScripted
+	net.Scripted = test.IsScripted
 	sw.LimitRush(watch.Rush)
 	sw.StopAt(watch.Retry.Step)
 	if watch.AltersTiming() {
@@ -40,7 +39,7 @@ func Watch(test Test, net *simnet.Network, limits limit.Set, watch trial.Watch, 
 }
 
 // Conclude completes the facts of a run that has ended.
-func Conclude(test Test, net *simnet.Network, excess hook.Excess, out *trial.Outcome) {
+func Conclude(test Test, net *simnet.Network, excess sched.Excess, out *trial.Outcome) {
 	out.Livelock = excess.Steps
 	out.Busy = excess.Watched
 	if lines := busyLines(excess.Samples, event.ProgramStack); out.Busy && len(lines) > 0 {
@@ -48,7 +47,7 @@ func Conclude(test Test, net *simnet.Network, excess hook.Excess, out *trial.Out
 	}
 	if sw := out.World; leavesSteps(sw) {
 		out.Rush = sw.CurrentRush()
-		out.Rally = hook.Of(net).Rally
+		out.Rally = net.Rally
 	}
 }
 
@@ -75,11 +74,10 @@ func (e *experiment) begin() {
 
 	sw.EndStalls()
 	e.test.PauseScript()
-	net := hook.Of(e.net)
-	net.Instant = true
-	before := net.RoundTrips(e.Client, e.Server)
+	e.net.Instant = true
+	before := e.net.RoundTrips(e.Client, e.Server)
 	e.stopWhen(func() bool {
-		e.out.RoundTrips = net.RoundTrips(e.Client, e.Server) - before
+		e.out.RoundTrips = e.net.RoundTrips(e.Client, e.Server) - before
 		return e.out.RoundTrips >= e.RoundTrips
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -125,7 +124,7 @@ var stacks [256]struct {
 
 // stackOf returns the stack of the caller of Begin, which must not be changed.
 func (t *Tracker) stackOf(value any) []uintptr {
-	hash := hook.Of(t.sw).StackHash()
+	hash := sched.StackHash()
 	known := &stacks[hash>>1%uint64(len(stacks))]
 	_, maySkipFrame := value.(runtime.Error) // a signal may interrupt a function without a frame pointer
 	if known.hash != hash || hash == 0 || maySkipFrame {
@@ -165,7 +164,7 @@ var intended = map[recovery]bool{}
 // returns its stack. The guard is given as for [Capture].
 func (t *Tracker) Caught(v Value, entry uintptr, skip int) (s Stack, caught bool) {
 	u := t.own()
-	key := recovery{stack: hook.Of(t.sw).StackHash(), guard: entry, skip: skip, value: v, logged: u != nil && u.logged}
+	key := recovery{stack: sched.StackHash(), guard: entry, skip: skip, value: v, logged: u != nil && u.logged}
 	if v.Text != abortHandler {
 		key.value.Text = ""
 	}

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -230,7 +229,7 @@ func (w *Checker) endBlackHoles() {
 		}
 	}
 	if !w.Chaos().Running() {
-		hook.Of(w.net).GiveUp(limit.TCPGivesUp)
+		w.net.GiveUp(limit.TCPGivesUp)
 	}
 }
 
@@ -240,9 +239,9 @@ func (w *Checker) retrying() bool {
 	sched.Enter()
 	defer sched.Leave()
 	if w.lastChecks {
-		hook.Of(w.net).GiveUp(limit.TCPGivesUp)
+		w.net.GiveUp(limit.TCPGivesUp)
 	}
-	return hook.Of(w.net).Retrying(limit.TCPGivesUp)
+	return w.net.Retrying(limit.TCPGivesUp)
 }
 
 // failure returns the failure of a check of the workload, at the call of Host.Clients.

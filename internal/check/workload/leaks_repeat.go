@@ -5,7 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/fault/chaos"
@@ -51,7 +50,7 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 		}
 	}
 	w.sw.EndStalls()
-	hook.Of(w.sw).Unplanned = true
+	w.sw.Unplanned = true
 	w.StopRecording()
 	w.facts.RepeatedAt = w.sw.Elapsed()
 	return r

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -25,7 +25,7 @@ const (
 // added a tenth to the run's steps.
 func (w *Checker) awaitRepeats() {
 	sched.Enter()
-	needed := slices.ContainsFunc(hook.Of(w.sw).Oracles, func(o hook.Oracle) bool { return o.MayRepeat != nil && o.MayRepeat() })
+	needed := slices.ContainsFunc(w.out.Witnessed.Oracles, func(o witness.Oracle) bool { return o.MayRepeat != nil && o.MayRepeat() })
 	sched.Leave()
 	if !needed {
 		return
@@ -46,7 +46,7 @@ func (w *Checker) awaitRepeats() {
 
 // ConcludeOracles reports what the test's own calls of its oracles have missed, when the run is over.
 func (w *Checker) ConcludeOracles() {
-	for _, o := range hook.Of(w.sw).Oracles {
+	for _, o := range w.out.Witnessed.Oracles {
 		place := event.Innermost(event.ProgramStack(o.Stack))
 		var violations []error
 		if o.Violations != nil {
@@ -111,7 +111,7 @@ func violation(place event.Frame, prefix string, err error) event.Failure {
 	return f.Reporting("", err)
 }
 
-func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
+func (w *Checker) concludeOracle(place event.Frame, c witness.Conclusion) {
 	violated := func(when string, err error) event.Failure {
 		w.facts.Violated = true
 		return violation(place, when+": ", err)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
@@ -70,7 +69,7 @@ func (w *Checker) faulted() bool { return w.faults > 0 && !w.terms.FaultFree }
 // Chaos.Degraded leaves broken cannot be as good as before. It is called in kernel context.
 func (w *Checker) healed() bool {
 	broken := func(h chaos.Host) bool { return h.Paused() || !h.Running() && !h.Done() }
-	return !w.Chaos().Running() && !w.Chaos().Faulty() && !hook.Of(w.net).Faulty() && !slices.ContainsFunc(w.Hosts(), broken)
+	return !w.Chaos().Running() && !w.Chaos().Faulty() && !w.net.Faulty() && !slices.ContainsFunc(w.Hosts(), broken)
 }
 
 // after says what a check follows.

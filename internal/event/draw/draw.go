@@ -11,13 +11,19 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
+
+// An Input is a number that a test gets from World.Rand or World.Stream. A plan lists the inputs that
+// differ from those of the seed.
+type Input struct {
+	Key   uint64 // the random bits that the seed gives to the draw, which identify it
+	Bound uint64 // the number of choices, or 0 if Value is any 64 bits
+	Value uint64
+}
 
 // A Draw is a number that a test has drawn.
 type Draw struct {
-	hook.Input
+	Input
 	*Origin
 	Seeded    uint64 // the value that the seed gives to it
 	Owner     uint64 // identifies the goroutine by its ancestry, and the operation of World.Repeat
@@ -30,8 +36,8 @@ type Draw struct {
 type Dealer func(Draw) uint64
 
 // Changes returns the inputs that a plan needs in order to repeat some draws.
-func Changes(list []Draw) []hook.Input {
-	var inputs []hook.Input
+func Changes(list []Draw) []Input {
+	var inputs []Input
 	for _, d := range list {
 		if d.Value != d.Seeded {
 			inputs = append(inputs, d.Input)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -22,6 +21,7 @@ const (
 // A Tap records the TCP connections of one network.
 type Tap struct {
 	network       *simnet.Network
+	isS3          func(host string) bool
 	endpoints     map[int64]*endpoint // by StreamEvent.Stream
 	clients       []*endpoint         // in the order they connected
 	plaintexts    map[recordID]plaintext
@@ -55,9 +55,9 @@ type segment struct {
 
 // NewTap starts to record the connections of n, before its world runs. The caller must pass the
 // events of n.Observe to [Tap.Packet], and call [Tap.Messages] to release the Tap.
-func NewTap(n *simnet.Network) *Tap {
-	t := &Tap{network: n, endpoints: map[int64]*endpoint{}, plaintexts: map[recordID]plaintext{}}
-	hook.Of(n).ObserveStream = t.observe
+func NewTap(n *simnet.Network, isS3 func(host string) bool) *Tap {
+	t := &Tap{network: n, isS3: isS3, endpoints: map[int64]*endpoint{}, plaintexts: map[recordID]plaintext{}}
+	n.StreamTap = t.observe
 	setTap(n.World(), t)
 	return t
 }
@@ -103,7 +103,7 @@ func (t *Tap) Packet(p simnet.PacketEvent) {
 }
 
 func (t *Tap) stop() {
-	hook.Of(t.network).ObserveStream = nil
+	t.network.StreamTap = nil
 	setTap(t.network.World(), nil)
 }
 
@@ -150,7 +150,7 @@ func (t *Tap) Messages() []Message {
 
 func (t *Tap) conversationOf(client *endpoint) conversation {
 	c := conversation{client: &client.stream, server: &client.peer.stream, plaintexts: t.plaintexts}
-	if slices.Contains(hook.Of(t.network).S3, client.peer.host) {
+	if t.isS3(client.peer.host) {
 		c.s3 = client.peer.host
 	}
 	return c

@@ -66,7 +66,7 @@ func eachCapture(t *testing.T, test func(*testing.T, capture)) {
 
 // play passes a connection through a Tap, with step nanoseconds between writes.
 func play(chunks []chunk, step int64) *Tap {
-	tap := NewTap(new(simnet.Network))
+	tap := NewTap(new(simnet.Network), func(string) bool { return false })
 	tap.observe(simnet.StreamEvent{Verb: simnet.StreamOpened, Host: "<", Stream: serverStream, Peer: clientStream})
 	tap.observe(simnet.StreamEvent{Verb: simnet.StreamOpened, Host: ">", Stream: clientStream, Peer: serverStream})
 	for i, c := range chunks {

@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -28,7 +27,7 @@ func (r *Recorder) Watch(w event.Window) {
 	r.window = w
 	r.reads = map[stream]event.SocketRead{}
 	r.earlier = map[uint32][]event.SharedAccess{}
-	hook.Of(r.world).ObserveAccesses(r.world, func(object uintptr, kind hook.Access, word uint32) {
+	r.world.ObserveAccesses(func(object uintptr, kind sched.Access, word uint32) {
 		r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
 	})
 }
@@ -50,7 +49,7 @@ func (r *Recorder) access(a event.SharedAccess) {
 	r.Run.Accesses = slices.Insert(r.Run.Accesses, 0, r.earlier[a.Go]...)
 	delete(r.earlier, a.Go)
 	a.Stack = r.origin().stack
-	for g := range hook.Of(r.world).Inspector.Lineage {
+	for g := range r.world.Lineage {
 		if g.Number != a.Go {
 			a.Parent = g.Number
 			break

@@ -3,7 +3,6 @@ package record
 import (
 	"syscall"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/kernel/filecall"
@@ -25,7 +24,7 @@ type Host struct {
 func (r *Recorder) Host(name string, d *simfs.Disk) *Host {
 	h := &Host{r: r, name: name, previous: new(event.Event), unsynced: map[uint64][]*event.Event{}, syncing: map[uint32]*event.Event{}}
 	r.Run.Hosts = append(r.Run.Hosts, name)
-	hook.Of(d).Observe = h.disk
+	d.Tap = h.disk
 	return h
 }
 

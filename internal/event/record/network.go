@@ -66,7 +66,18 @@ func (r *Recorder) packet(p simnet.PacketEvent) {
 	}
 }
 
-func (r *Recorder) cut(from, to string, closed bool) {
+// These methods implement [simnet.FaultObserver].
+
+func (r *Recorder) RuleAdded(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
+
+func (r *Recorder) Diverted(rule string) {
+	r.RuleAdded(rule)
+	r.fault.Diverts = true
+}
+
+func (r *Recorder) Silenced(c *simnet.Connection) { r.silenced = append(r.silenced, c) }
+
+func (r *Recorder) Severed(from, to string, closed bool) {
 	link := [2]string{from, to}
 	if closed {
 		r.cuts[link] = r.Add(event.Event{Kind: event.Cut, Host: from, To: to})
@@ -76,10 +87,16 @@ func (r *Recorder) cut(from, to string, closed bool) {
 	}
 }
 
-func (r *Recorder) truncated(src, dst netip.AddrPort) { r.disrupt(event.StreamTruncated, src, dst, 0) }
+func (r *Recorder) Truncated(src, dst netip.AddrPort) {
+	if !r.stopped {
+		r.disrupt(event.StreamTruncated, src, dst, 0)
+	}
+}
 
-func (r *Recorder) delayed(src, dst netip.AddrPort, d time.Duration) {
-	r.disrupt(event.StreamDelayed, src, dst, r.world.Elapsed()+d)
+func (r *Recorder) Delayed(src, dst netip.AddrPort, d time.Duration) {
+	if !r.stopped {
+		r.disrupt(event.StreamDelayed, src, dst, r.world.Elapsed()+d)
+	}
 }
 
 // SessionEnded notes that the latest fault makes a server end the session of c.

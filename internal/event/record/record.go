@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -56,10 +55,10 @@ type Recorder struct {
 const depth = 64 // of the stacks in which a source line is looked for
 
 // New starts recording a world that has yet to run.
-func New(w *sched.World, n *simnet.Network) *Recorder {
+func New(w *sched.World, n *simnet.Network, isS3 func(host string) bool) *Recorder {
 	r := &Recorder{
 		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr]origin{},
-		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
+		tap: protocol.NewTap(n, isS3), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
 		ports: map[port]time.Duration{}, opened: map[*simnet.Connection]time.Duration{},
@@ -67,12 +66,9 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 	}
 	w.NoteUses()
 	w.BeforeJump(r.beforeJump)
-	hook.Of(w).ObserveStalls = r.stall
-	hooks := hook.Of(n)
-	hooks.Observe, hooks.Severed, hooks.Truncated, hooks.Delayed = r.packet, r.cut, r.truncated, r.delayed
-	hooks.Silenced = func(c *simnet.Connection) { r.silenced = append(r.silenced, c) }
-	hooks.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
-	hooks.Diverted = func(rule string) { hooks.RuleAdded(rule); r.fault.Diverts = true }
+	w.ObserveStalls(r.stall)
+	n.PacketTap = r.packet
+	n.ObserveFaults(r)
 	return r
 }
 
@@ -186,9 +182,9 @@ func (r *Recorder) noteResting(class sched.Class) {
 // blocked goroutines.
 func (r *Recorder) Failing(waits []sched.Wait) {
 	r.rhythms.sample(waits, r.world.Elapsed())
-	r.parents = hook.Of(r.world).Inspector.Parents(r.world)
+	r.parents = r.world.Parents()
 	for _, c := range r.silenced {
-		if rule, client, server := hook.Of(r.net).Breaker(c); client || server {
+		if rule, client, server := c.Breaker(); client || server {
 			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
 		}
 	}
@@ -209,6 +205,5 @@ func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
 // Stop ends the recording before the run ends. Only the blocked goroutines of a failure are still added.
 func (r *Recorder) Stop() {
 	r.stopped = true
-	hooks := hook.Of(r.net)
-	hooks.Observe, hooks.Truncated, hooks.Delayed = nil, nil, nil
+	r.net.PacketTap = nil
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -53,7 +52,7 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 			Kind: event.Call, At: r.world.Elapsed(), Go: g, Host: host, Op: socketOps[c.Op], Proto: proto,
 			Fate: event.Failed, Error: c.Err.Error(), Text: networkErrors[c.Err], Errno: c.Err,
 		}
-		for g := range hook.Of(r.world).Inspector.Lineage {
+		for g := range r.world.Lineage {
 			if !event.IsParallelDial(g.Stack) {
 				e.Line, e.Via = event.Lines(g.Stack)
 				break
@@ -63,7 +62,7 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 			e.Dst = netip.AddrPortFrom(c.Remote.Addr().Unmap(), c.Remote.Port()).String()
 		}
 		r.identify(&e, c)
-		if rule, _, _ := hook.Of(r.net).Breaker(c.Connection); rule != "" {
+		if rule, _, _ := c.Connection.Breaker(); rule != "" {
 			e.HitBy = []*event.Event{r.rules[rule]}
 		}
 		r.Run.Calls = append(r.Run.Calls, &e)
@@ -99,7 +98,7 @@ func (r *Recorder) peer(host string, c *point.SocketCall) (peer string, port uin
 	case addr.IsLoopback() || addr.IsUnspecified():
 		return host, c.Remote.Port()
 	default:
-		return hook.Of(r.net).HostAt(addr), c.Remote.Port()
+		return r.net.HostAt(addr), c.Remote.Port()
 	}
 }
 
@@ -113,7 +112,7 @@ func (r *Recorder) socketOf(w *sched.Wait) *event.Socket {
 	s := &event.Socket{Op: socketOps[c.Op]}
 	s.Peer, s.Port = r.peer(w.Process, c)
 	s.Serves = c.Op == point.Receive && (s.Peer == "" && c.UDP || c.Connection != nil && !c.Client)
-	if rule, held, _ := hook.Of(r.net).Breaker(c.Connection); held {
+	if rule, held, _ := c.Connection.Breaker(); held {
 		s.Fault = r.rules[rule]
 	}
 	return s

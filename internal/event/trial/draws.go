@@ -3,23 +3,21 @@ package trial
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/draw"
-	"github.com/dstkit/dst/sched"
 )
 
 // WithInputs returns a plan under which only some of the test's draws differ from those of the seed.
-func WithInputs(p sched.Plan, inputs []hook.Input) sched.Plan {
-	hook.Of(&p).Inputs = inputs
+func WithInputs(p Plan, inputs []draw.Input) Plan {
+	p.Inputs = inputs
 	return p
 }
 
 // InputsOf returns the draws that a plan replaces. The plan may be nil.
-func InputsOf(p *sched.Plan) []hook.Input {
+func InputsOf(p *Plan) []draw.Input {
 	if p == nil {
 		return nil
 	}
-	return hook.Of(p).Inputs
+	return p.Inputs
 }
 
 // InputsToFailure returns the recorded draws, without those after the first failure.

@@ -5,10 +5,10 @@ import (
 	"hash/maphash"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
 // An Input holds everything that determines a run of a test, apart from its seed.
@@ -19,7 +19,7 @@ type Input struct {
 	Watch  Watch
 	Terms  Terms `json:"-"` // each process makes its own appeals
 
-	Plan     *sched.Plan     `json:"-"` // to follow, or nil
+	Plan     *Plan           `json:"-"` // to follow, or nil
 	Scenario *point.Scenario // for Chaos, or nil; the plan has a decision for each step to be taken
 	Change   Change          // to the run's injections
 	Bytes    []byte          // by which a fuzzing engine changes decisions
@@ -75,12 +75,10 @@ func (in Input) Key() uint64 {
 }
 
 // planKey is equal for plans that keep the same decisions, in any order.
-func planKey(p *sched.Plan) uint64 {
+func planKey(p *Plan) uint64 {
 	const factor = 31
-	hooks := *hook.Of(p)
-	hooks.Script = nil // it would print as an address
-	key := maphash.String(keySeed, fmt.Sprintf("%v %d %v %v", p.Kinds, p.Salt, p.Calm, hooks))
-	key = key*factor + maphash.String(keySeed, ScriptOf(p).String())
+	key := maphash.String(keySeed, fmt.Sprintf("%v %d %v %v %v", p.Kinds, p.Salt, p.Calm, p.LoadEnd, p.Inputs))
+	key = key*factor + maphash.String(keySeed, p.Script.String())
 	for _, list := range [][]sched.Decision{p.Keep, p.Drop} {
 		key *= factor
 		for _, d := range list {
@@ -102,8 +100,8 @@ func planKey(p *sched.Plan) uint64 {
 
 // A Watch looks for a livelock. It does not apply to a test that sets a limit on steps.
 type Watch struct {
-	Rush    uint64     // if not 0, a [hook.Rush] with more steps stops the run
-	Retry   hook.Rally // if not zero, the run is stopped at its Step
+	Rush    uint64       // if not 0, a [sched.Rush] with more steps stops the run
+	Retry   simnet.Rally // if not zero, the run is stopped at its Step
 	Speedup Speedup
 }
 

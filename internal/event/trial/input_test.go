@@ -16,10 +16,10 @@ func TestKeyTellsRunsApart(t *testing.T) {
 		"mode":     {Mode: trial.Mode{Generation: 11}},
 		"extent":   {Extent: trial.ToFailure},
 		"watch":    {Watch: trial.Watch{Rush: 1}},
-		"plan":     {Plan: sched.Whole()},
-		"salt":     {Plan: &sched.Plan{Salt: 1}},
-		"keep":     {Plan: &sched.Plan{Keep: []sched.Decision{{Nth: 1}}}},
-		"drop":     {Plan: &sched.Plan{Drop: []sched.Decision{{Nth: 1}}}},
+		"plan":     {Plan: trial.WholePlan()},
+		"salt":     {Plan: &trial.Plan{Plan: sched.Plan{Salt: 1}}},
+		"keep":     {Plan: &trial.Plan{Plan: sched.Plan{Keep: []sched.Decision{{Nth: 1}}}}},
+		"drop":     {Plan: &trial.Plan{Plan: sched.Plan{Drop: []sched.Decision{{Nth: 1}}}}},
 		"scenario": {Scenario: &crash},
 		"paste":    {Paste: &point.Script{Scenario: crash}},
 		"change":   {Change: trial.Change{Omit: 1}},
@@ -37,8 +37,8 @@ func TestKeyTellsRunsApart(t *testing.T) {
 }
 
 func TestKeyIgnoresWhatLeavesTheRunAsItIs(t *testing.T) {
-	a := trial.Input{Plan: &sched.Plan{Keep: []sched.Decision{{Nth: 1}, {Nth: 2}}}}
-	b := trial.Input{Plan: &sched.Plan{Keep: []sched.Decision{{Nth: 2, At: 7}, {Nth: 1}}}, Timeout: time.Second}
+	a := trial.Input{Plan: &trial.Plan{Plan: sched.Plan{Keep: []sched.Decision{{Nth: 1}, {Nth: 2}}}}}
+	b := trial.Input{Plan: &trial.Plan{Plan: sched.Plan{Keep: []sched.Decision{{Nth: 2, At: 7}, {Nth: 1}}}}, Timeout: time.Second}
 	if a.Key() != b.Key() {
 		t.Error("the order and the times of decisions, or the timeout, have changed the key")
 	}

@@ -5,17 +5,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
 // WithLoadEnd returns a plan under which Chaos and the clients end just after a time since the start of
 // the world, or as the test says if that is 0.
-func WithLoadEnd(p sched.Plan, end time.Duration) sched.Plan {
+func WithLoadEnd(p Plan, end time.Duration) Plan {
 	if end > 0 {
 		end = end.Truncate(time.Millisecond) + time.Millisecond // which a saved failure can hold
 	}
-	hook.Of(&p).LoadEnd = end
+	p.LoadEnd = end
 	return p
 }
 
@@ -23,10 +22,10 @@ func WithLoadEnd(p sched.Plan, end time.Duration) sched.Plan {
 // world. One that starts after the end in the plan is not affected.
 func (in *Input) LoadEnd(now time.Duration) time.Duration {
 	const never = math.MaxInt64 / 2
-	if in.Plan == nil || hook.Of(in.Plan).LoadEnd <= now {
+	if in.Plan == nil || in.Plan.LoadEnd <= now {
 		return never
 	}
-	return hook.Of(in.Plan).LoadEnd
+	return in.Plan.LoadEnd
 }
 
 // LoadAfterFaults is the subject of the operation with which a workload checks its recovery. Its

@@ -3,17 +3,17 @@ package trial
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
 // Terms say how a run that package appeal requests differs from the ordinary run of its seed.
 type Terms struct {
 	Inexcusable []life.Exit // that a fault-free run has had
-	Quiet       hook.Quiet
+	Quiet       Quiet
 
 	// These fields take back experiments of the ready-made checks, or apply what a control run has shown.
 	FullMix         bool            // no workload is narrowed
@@ -36,9 +36,9 @@ type Terms struct {
 // and the test's own are omitted. The test's surroundings stay, since errors that come from them are
 // no damage: its links, its stalls, and what it does before its first workload.
 func (in Input) FaultFree() Input {
-	plan := sched.Whole()
+	plan := WholePlan()
 	plan.KeepAll(sched.ChooseFault, false)
-	hook.Of(plan).Script = ScriptOf(in.Plan)
+	plan.Script = ScriptOf(in.Plan)
 	terms := in.Terms
 	terms.FaultFree = true
 	return Input{Mode: in.Mode, Bytes: in.Bytes, Timeout: in.Timeout, Plan: plan, Terms: terms}
@@ -59,16 +59,16 @@ type Facts struct {
 	WaitBegan   time.Duration // when the call of Eventually began that ran out of time, or 0
 	Hurried     bool          // the run has failed early, because of Input.Patience or Input.SpinLimit
 	Cluster     bool          // package cluster, and not the test, calls Chaos
-	Traffic     hook.Traffic
+	Traffic     Traffic
 
-	Busy         bool       // the run was stopped by Input.Watch
-	BusyInScript bool       // its body was busy then, or a host that was running Host.Do or Host.Go
-	Livelock     bool       // it was stopped by the watch, or by its limit on steps
-	BusyLine     string     // likewise, with its host, or ""
-	Rush         hook.Rush  // in which the run has ended
-	Rally        hook.Rally // the longest one, unless the test sets a limit on steps
-	RoundTrips   uint64     // of the hosts of Watch.Speedup, while that lasted
-	Runaway      bool       // a resource limit ended the run, so repeating it is expensive
+	Busy         bool         // the run was stopped by Input.Watch
+	BusyInScript bool         // its body was busy then, or a host that was running Host.Do or Host.Go
+	Livelock     bool         // it was stopped by the watch, or by its limit on steps
+	BusyLine     string       // likewise, with its host, or ""
+	Rush         sched.Rush   // in which the run has ended
+	Rally        simnet.Rally // the longest one, unless the test sets a limit on steps
+	RoundTrips   uint64       // of the hosts of Watch.Speedup, while that lasted
+	Runaway      bool         // a resource limit ended the run, so repeating it is expensive
 }
 
 // CheckFacts say which experiments the ready-made checks have made, and what they have seen. Times
@@ -115,3 +115,19 @@ type Period struct{ From, To time.Duration }
 
 // Has reports whether a time is in the period.
 func (p Period) Has(at time.Duration) bool { return p.From < at && at <= p.To }
+
+// A Quiet says how a run treats the traffic of an idle cluster.
+type Quiet uint8
+
+const (
+	DemandQuiet   Quiet = iota
+	AllowNoise          // a control run has explained it
+	SurveyTraffic       // as that control run, it measures the busiest of many windows
+)
+
+// Traffic is what an idle cluster sends in a window after its load, with the limits from before the load.
+type Traffic struct {
+	Packets, Bursts       int
+	MaxPackets, MaxBursts int
+	Growing               bool // which has ended the run
+}

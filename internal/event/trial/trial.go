@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/calls"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
@@ -21,6 +20,7 @@ import (
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/witness"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -65,7 +65,7 @@ type Record struct {
 // Hooks connect a run to its caller, so they cannot be sent to another process. Each is optional.
 type Hooks struct {
 	// Draws is called before each world of the run, and returns the observer of its draws.
-	Draws func() hook.DrawObserver
+	Draws func() sched.DrawObserver
 
 	// Known reports whether the test sets a failure aside. During the run it is called in kernel context.
 	Known func(*event.Failure) bool
@@ -130,6 +130,7 @@ type Running interface {
 // An Outcome is everything that is known about a finished run.
 type Outcome struct {
 	*sched.World // its seed, steps, fingerprint, trace and decisions
+	Witnessed    witness.Log
 
 	Journal  journal.Journal
 	Events   *event.Run  // if requested

@@ -6,7 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
@@ -80,7 +79,7 @@ func onTarget(e *Engine, h Host, _ *track.Visit) bool { return e.IsTarget(h) }
 
 // mayFail reports whether the visit is of a target's file that may have a random error.
 func mayFail(e *Engine, h Host, v *track.Visit) bool {
-	spared := hook.Of(h.Disk()).Spared
+	spared := h.Disk().Spared
 	if spared == nil || v.Call.File == nil {
 		return e.IsTarget(h)
 	}

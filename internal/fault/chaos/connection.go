@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -67,9 +66,9 @@ func Disrupt(n *simnet.Network, server Host, c *simnet.Connection, fromClient bo
 	case point.BlackHole:
 		c.BlackHole()
 	case point.Cutoff:
-		hook.Of(n).Truncate(c, fromClient, a.Keep)
+		c.Truncate(fromClient, a.Keep)
 	case point.Delay:
-		hook.Of(n).Delay(c, fromClient, a.For)
+		c.Delay(fromClient, a.For)
 	case point.EndSession:
 		server.EndSession(c)
 	}

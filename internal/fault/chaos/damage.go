@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simfs"
 )
 
 // damageFile kills a host, and flips a bit in one of its files or cuts it short. Each kind of file has
@@ -17,8 +17,8 @@ func damageFile(f *fault, d *sched.Stream) {
 	if len(f.e.damaged) > 0 && d.N(2) == 0 { // the limit may allow no other
 		f.prefer(f.e.isDamaged)
 	}
-	byKind := map[string][]hook.StoredFile{}
-	for _, file := range hook.Of(f.order[0].Disk()).Files() {
+	byKind := map[string][]simfs.StoredFile{}
+	for _, file := range f.order[0].Disk().StoredFiles() {
 		pattern := point.Mask(file.Path)
 		byKind[pattern] = append(byKind[pattern], file)
 	}
@@ -48,7 +48,7 @@ func (f *fault) damage(a point.Action) {
 		f.e.world.Note(fmt.Sprintf(damageNote, h))
 		f.kill(point.Crash, a.For, func() {
 			if !h.Running() {
-				hook.Of(h.Disk()).Damage(a.File, a.Keep, a.Kind == point.CutFile)
+				h.Disk().Damage(a.File, a.Keep, a.Kind == point.CutFile)
 			}
 			f.after(a.For, func() { f.e.finish(f) })
 		})

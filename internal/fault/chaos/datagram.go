@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -81,10 +80,8 @@ func (f *fault) divert(s *scene, a point.Action) {
 // Divert applies an action to the datagram that a call is about to send. Observers of the network
 // see the effect as that of a rule, whose name must be unique.
 func Divert(n *simnet.Network, verdict *point.Verdict, a point.Action, rule string) {
-	verdict.Detour = &hook.Detour{Late: a.For, Twice: a.Kind == point.Duplicate, Lost: a.Kind == point.Drop, Rule: rule}
-	if diverted := hook.Of(n).Diverted; diverted != nil {
-		diverted(rule)
-	}
+	verdict.Detour = &simnet.Detour{Late: a.For, Twice: a.Kind == point.Duplicate, Lost: a.Kind == point.Drop, Rule: rule}
+	n.NoteDetour(rule)
 }
 
 // Diverted returns a clause for the effect of an action on the datagram of a visit.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/journal"
@@ -112,7 +111,7 @@ func (e *Engine) UpdateStalls(h Host) {
 	e.watchLines(h)
 	if e.stalls() && e.config.repeats == nil {
 		h.SetStalls(!e.stopped && (e.IsTarget(h) || slices.Contains(e.clients, h)))
-		hook.Of(e.sim).StallForReplies(!e.stopped && len(e.world.Hosts()) > 1)
+		e.sim.StallForReplies(!e.stopped && len(e.world.Hosts()) > 1)
 	}
 }
 
@@ -218,13 +217,12 @@ func (e *Engine) Acting() bool { return e != nil && e.acting > 0 }
 
 // act makes a change to the world. It mutes the network's log, because faults have their own lines.
 func (e *Engine) act(change func()) {
-	hooks := hook.Of(e.net)
-	muted := hooks.Muted
-	hooks.Muted = true
+	muted := e.net.Muted
+	e.net.Muted = true
 	e.acting++
 	change()
 	e.acting--
-	hooks.Muted = muted
+	e.net.Muted = muted
 }
 
 // Faulty reports whether a fault of e, which may be nil, is in effect.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -70,7 +69,7 @@ func (e *Engine) maxStall() (bound, now time.Duration) {
 	if !e.stalls() {
 		return 0, 0
 	}
-	return hook.Of(e.sim).MaxStall(e.sim)
+	return e.sim.MaxStall()
 }
 
 // drawStall sets the action of a fault at a line.

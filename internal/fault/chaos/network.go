@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -45,7 +44,7 @@ func (f *fault) addRule(action string, links [][2]string) (packets string) {
 		f.acted(a)
 		for i, rule := range rules {
 			net.Rule(name(i), rule)
-			hook.Of(net).LabelRule(net, name(i), label(uint64(f.Number), i)) //nolint:gosec // it is positive
+			net.LabelRule(name(i), label(uint64(f.Number), i)) //nolint:gosec // it is positive
 		}
 	}
 	f.end = func() {

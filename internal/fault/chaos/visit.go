@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/dstkit/dst/internal/base/generation"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -121,7 +120,7 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 		s.host.onChange(verdict)
 	}
 	if v.Op == point.Send && !v.After {
-		hook.Of(e.sim).Sending()
+		e.sim.Sending()
 	}
 	if len(e.steps) == 0 && len(e.casting.cues) > 0 {
 		e.offerCue(v)

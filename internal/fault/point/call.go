@@ -5,7 +5,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
@@ -68,7 +67,7 @@ type Verdict struct {
 
 	Applies bool // the answer at a point of [Ask]
 
-	Detour *hook.Detour // the call's first datagram arrives late, twice or never, also within a host
+	Detour *simnet.Detour // the call's first datagram arrives late, twice or never, also within a host
 }
 
 // A Hold suspends a call at a point, so that a fault happens exactly there.

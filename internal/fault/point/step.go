@@ -158,20 +158,11 @@ type Scenario struct {
 	Cues []Cue `json:",omitempty"` // in place of Steps, for a search; they are never saved
 }
 
-// Plan returns p with a decision for each step of s, which may be nil, and for no other steps.
-func (s *Scenario) Plan(p sched.Plan) *sched.Plan {
-	p.Keep = slices.DeleteFunc(slices.Clone(p.Keep), IsStepDecision)
-	for i := 0; s != nil && i < len(s.Steps)+len(s.Cues); i++ {
-		p.Keep = append(p.Keep, sched.Decision{Choice: sched.ChooseFault, Key: StepSubject.Key(), Nth: uint64(i)}) //nolint:gosec // not negative
-	}
-	return &p
-}
-
-// Taken returns s without the steps that a plan leaves out, or nil if none is left.
-func (s *Scenario) Taken(p *sched.Plan) *Scenario {
+// Taken returns s with only the steps whose decisions a plan has kept, or nil if none is left.
+func (s *Scenario) Taken(kept []sched.Decision) *Scenario {
 	taken := new(Scenario)
 	for i := 0; s != nil && i < len(s.Steps); i++ {
-		if slices.ContainsFunc(p.Keep, func(d sched.Decision) bool { return IsStepDecision(d) && d.Nth == uint64(i) }) { //nolint:gosec // not negative
+		if slices.ContainsFunc(kept, func(d sched.Decision) bool { return IsStepDecision(d) && d.Nth == uint64(i) }) { //nolint:gosec // not negative
 			taken.Steps, taken.Chaos = append(taken.Steps, s.Steps[i]), s.Chaos
 		}
 	}

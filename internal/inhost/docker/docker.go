@@ -17,9 +17,10 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -53,26 +54,26 @@ func prepare(s *stage.Stage) {
 	e := &engine{stage: s}
 	// Ryuk would remove the containers after the tests, as the end of the run does.
 	s.Setenv(fmt.Sprint("DOCKER_HOST=tcp://localhost:", apiPort), "TESTCONTAINERS_RYUK_DISABLED=true")
-	s.Publish(hook.Endpoint{Port: apiPort}, e.reach(hook.Endpoint{Port: apiPort}))
+	s.Publish(route.Endpoint{Port: apiPort}, e.reach(route.Endpoint{Port: apiPort}))
 	e.addCommands()
 	for _, path := range []string{apiSocket, "/var" + apiSocket} {
-		s.Publish(hook.Endpoint{Path: path}, e.reach(hook.Endpoint{Path: apiSocket}))
+		s.Publish(route.Endpoint{Path: path}, e.reach(route.Endpoint{Path: apiSocket}))
 	}
 }
 
 // reach returns the route to the API. The first connection starts the engine.
-func (e *engine) reach(to hook.Endpoint) stage.Route {
-	return func(retry func()) hook.Route {
+func (e *engine) reach(to route.Endpoint) stage.Route {
+	return func(retry func()) route.Route {
 		if e.host != nil {
-			return hook.Route{Host: e.host.Name(), To: to}
+			return route.Route{Host: e.host.Name(), To: to}
 		}
 		if e.early = append(e.early, retry); len(e.early) == 1 {
 			e.stage.Go(func() {
 				h := e.stage.World.Host("docker")
-				server.Start(h, hook.Child{Func: func() int { e.main(h); return 0 }})
+				server.Start(h, world.Child{Func: func() int { e.main(h); return 0 }})
 			})
 		}
-		return hook.Route{Wait: true}
+		return route.Route{Wait: true}
 	}
 }
 

@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/entrypoint"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -64,7 +64,7 @@ func (e *engine) launch(c *container) error {
 		return err
 	}
 	c.workload, c.status, c.started, c.stopping = w, running, e.now(), false
-	server.Start(c.host, hook.Child{Func: w.Run, Ended: func(code int, _ syscall.Signal) { e.exited(c, code) }})
+	server.Start(c.host, world.Child{Func: w.Run, Ended: func(code int, _ syscall.Signal) { e.exited(c, code) }})
 	e.watchHealth(c)
 	if e.changed(); delay == 0 {
 		const patience = 30 * time.Second // for an init script that takes its time

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/server/entrypoint"
 )
 
@@ -106,7 +106,7 @@ func (e *engine) publish(c *container) error {
 			}
 			c.ports[p] = append(c.ports[p], binding{cmp.Or(b.HostIP, "0.0.0.0"), fmt.Sprint(outer)})
 			if protocol == "tcp" {
-				e.stage.Publish(hook.Endpoint{Port: outer}, e.route(c, inner))
+				e.stage.Publish(route.Endpoint{Port: outer}, e.route(c, inner))
 			}
 		}
 	}
@@ -139,7 +139,7 @@ func (e *engine) allocate(c *container, p port, b binding) (uint16, error) {
 func (e *engine) unpublish(c *container) {
 	for _, s := range c.ports.summary() {
 		if s.PublicPort != 0 && s.Type == "tcp" {
-			e.stage.Publish(hook.Endpoint{Port: s.PublicPort}, nil)
+			e.stage.Publish(route.Endpoint{Port: s.PublicPort}, nil)
 		}
 	}
 	c.ports = portMap{}
@@ -148,17 +148,17 @@ func (e *engine) unpublish(c *container) {
 // route returns the route to a port of a container. Like Docker's proxy, it accepts a connection that
 // the container would refuse, and closes it.
 func (e *engine) route(c *container, inner uint16) stage.Route {
-	return func(func()) hook.Route {
+	return func(func()) route.Route {
 		if c.listens(inner) {
-			return hook.Route{Host: c.host.Name(), To: hook.Endpoint{Port: inner}}
+			return route.Route{Host: c.host.Name(), To: route.Endpoint{Port: inner}}
 		} else if c.hostConfig.NetworkMode == "host" {
-			return hook.Route{}
+			return route.Route{}
 		}
-		hangUp := hook.Route{Host: e.host.Name(), To: hook.Endpoint{Port: hangUpPort}}
+		hangUp := route.Route{Host: e.host.Name(), To: route.Endpoint{Port: hangUpPort}}
 		if protocol := c.feigns(inner); protocol != "" {
-			hangUp.Screen = func([]byte, func()) hook.Passage {
+			hangUp.Screen = func([]byte, func()) route.Passage {
 				_ = e.lacks(protocol) // the client sees only that the connection is closed
-				return hook.Open
+				return route.Open
 			}
 		}
 		return hangUp

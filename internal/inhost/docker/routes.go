@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// A route maps requests to a handler. The * in its pattern matches the name of an object, which may
+// An apiRoute maps requests to a handler. The * in its pattern matches the name of an object, which may
 // have slashes.
-type route struct {
+type apiRoute struct {
 	pattern string
 	handle  func(*engine, *call) error
 }
 
 // routes are tried in their order. An http.ServeMux would depend on the tested module's GODEBUG.
-var routes = []route{
+var routes = []apiRoute{
 	{"GET /_ping", (*engine).ping},
 	{"GET /version", (*engine).version},
 	{"GET /info", (*engine).info},

@@ -7,8 +7,8 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/dbwire"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/kernel/route"
 )
 
 // schemaErrors are the errors that tell whether a database has the schema that the tests expect, as
@@ -31,16 +31,16 @@ var schemaErrors = []struct {
 }
 
 // watch returns a route like r that notes the contacts of its connection.
-func (in *instance) watch(port uint16, r hook.Route) hook.Route {
+func (in *instance) watch(port uint16, r route.Route) route.Route {
 	note := func(kind wire.ContactKind) { in.stage.Contact(wire.Contact{Server: in.Host, Port: port, Kind: kind}) }
 	note(wire.Connected)
 	screen := r.Screen
-	r.Screen = func(data []byte, retry func()) hook.Passage {
+	r.Screen = func(data []byte, retry func()) route.Passage {
 		if in.understands(data) {
 			note(wire.Addressed)
 		}
 		if screen == nil {
-			return hook.Open
+			return route.Open
 		}
 		return screen(data, retry)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/dbwire"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/server/postgres"
@@ -18,27 +18,27 @@ const template = "dst_template" // a copy of the database with the schema
 
 // screen returns what reads the login of a new connection, or nil. It holds a login until its role
 // and database exist.
-func (in *instance) screen() hook.Screen {
+func (in *instance) screen() route.Screen {
 	switch in.Kind {
 	case customary.Postgres:
-		return func(data []byte, retry func()) hook.Passage {
+		return func(data []byte, retry func()) route.Passage {
 			if dbwire.RequestsEncryption(data) {
-				return hook.Pass
+				return route.Pass
 			}
 			if l, ok := dbwire.PostgresLogin(data); ok && !in.admits(l, in.providePostgres, retry) {
-				return hook.Hold
+				return route.Hold
 			}
-			return hook.Open
+			return route.Open
 		}
 	case customary.MySQL:
-		return func(data []byte, retry func()) hook.Passage {
+		return func(data []byte, retry func()) route.Passage {
 			l, forget, ok := dbwire.MySQLLogin(data)
 			if ok && !in.admits(l, in.provideMySQL, retry) {
-				return hook.Hold
+				return route.Hold
 			} else if ok && slices.Contains(in.provided, l.User) {
 				forget()
 			}
-			return hook.Open
+			return route.Open
 		}
 	}
 	return nil

@@ -11,9 +11,9 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/postgres"
 	"github.com/dstkit/dst/internal/service"
@@ -56,7 +56,7 @@ func (in *instance) publish(first bool) {
 	kind, s := in.Kind, in.stage
 	ports := append([]uint16{in.Port}, in.Ports...)
 	for _, port := range ports {
-		s.Publish(hook.Endpoint{Port: port}, in.route(port, hook.Endpoint{Port: in.Port}))
+		s.Publish(route.Endpoint{Port: port}, in.route(port, route.Endpoint{Port: in.Port}))
 	}
 	if s.Alias(in.Hosts...); !first {
 		return
@@ -69,19 +69,19 @@ func (in *instance) publish(first bool) {
 	for _, path := range kind.Sockets() {
 		for _, port := range ports { // PostgreSQL's file has the port in its name
 			path := strings.Replace(path, fmt.Sprint(".", kind.Port()), fmt.Sprint(".", port), 1)
-			s.Publish(hook.Endpoint{Path: path}, in.route(0, hook.Endpoint{Path: in.Socket}))
+			s.Publish(route.Endpoint{Path: path}, in.route(0, route.Endpoint{Path: in.Socket}))
 		}
 	}
 }
 
 // route leads connections from a port of the test's host, or with 0 from a socket file, to the server.
-func (in *instance) route(from uint16, to hook.Endpoint) stage.Route {
-	return func(retry func()) hook.Route {
+func (in *instance) route(from uint16, to route.Endpoint) stage.Route {
+	return func(retry func()) route.Route {
 		if in.host == nil {
 			in.await(in.start, retry)
-			return hook.Route{Wait: true}
+			return route.Route{Wait: true}
 		}
-		return in.watch(from, hook.Route{Host: in.host.Name(), To: to, Screen: in.screen()})
+		return in.watch(from, route.Route{Host: in.host.Name(), To: to, Screen: in.screen()})
 	}
 }
 

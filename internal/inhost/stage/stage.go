@@ -16,8 +16,9 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/kernel/route"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -31,13 +32,13 @@ type Stage struct {
 
 	network *simnet.Network
 	body    *sched.Process
-	routes  map[hook.Endpoint]Route
+	routes  map[route.Endpoint]Route
 	aliases []string
 	notes   wire.Notes
 }
 
-// A Route is asked in kernel context where a connection goes: see [hook.Router].
-type Route func(retry func()) hook.Route
+// A Route is asked in kernel context where a connection goes: see [route.Router].
+type Route func(retry func()) route.Route
 
 var providers []func(*Stage)
 
@@ -51,9 +52,10 @@ func New(w *dst.World, test *dst.Host, request *wire.Request) *Stage {
 	sched.Enter()
 	defer sched.Leave()
 	s.body = sched.CurrentProcess()
-	world := sched.Current()
-	hook.Of(s.network).Router, hook.Of(s.network).Unknown = s.route, s.unknown
-	hook.Of(world).WallOf = world.Machines()[s.network.Lookup(test.Name()).ID()-1]
+	(*world.World)(w).Routes().Local = s.route
+	s.network.Unknown = s.unknown
+	sw := sched.Current()
+	sw.WallOf = sw.Machines()[s.network.Lookup(test.Name()).ID()-1]
 	return s
 }
 
@@ -83,13 +85,13 @@ func (s *Stage) Alias(names ...string) {
 }
 
 // To returns the route to an endpoint of a host.
-func To(h *dst.Host, end hook.Endpoint) Route {
-	return func(func()) hook.Route { return hook.Route{Host: h.Name(), To: end} }
+func To(h *dst.Host, end route.Endpoint) Route {
+	return func(func()) route.Route { return route.Route{Host: h.Name(), To: end} }
 }
 
 // Publish leads connections to a port or socket file of the test's host along a route, unless a
 // process of that host listens there itself. A nil route ends that.
-func (s *Stage) Publish(at hook.Endpoint, r Route) {
+func (s *Stage) Publish(at route.Endpoint, r Route) {
 	disk := s.Test.Disk()
 	if at.Path != "" && r != nil {
 		_ = disk.MkdirAll(path.Dir(at.Path)) // the file is only for clients that look before they connect
@@ -97,7 +99,7 @@ func (s *Stage) Publish(at hook.Endpoint, r Route) {
 	sched.Enter()
 	defer sched.Leave()
 	if s.routes == nil {
-		s.routes = map[hook.Endpoint]Route{}
+		s.routes = map[route.Endpoint]Route{}
 	}
 	if s.routes[at] = r; at.Path != "" && r != nil {
 		_, _ = disk.Mknod(disk.Root(), at.Path, simfs.Socket, 0o777) // likewise
@@ -105,7 +107,7 @@ func (s *Stage) Publish(at hook.Endpoint, r Route) {
 }
 
 // route is the network's router.
-func (s *Stage) route(from string, to hook.Endpoint, retry func()) hook.Route {
+func (s *Stage) route(from string, to route.Endpoint, retry func()) route.Route {
 	r := s.routes[to]
 	notable := to.Port != 0 || customary.AtSocket(to.Path) != ""
 	switch {
@@ -115,7 +117,7 @@ func (s *Stage) route(from string, to hook.Endpoint, retry func()) hook.Route {
 	default:
 		note(&s.notes.Unserved, to)
 	}
-	return hook.Route{}
+	return route.Route{}
 }
 
 // unknown notes a name that the name server lacks. Resolvers also try it with the search domain.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/simnet"
 )
 
 // Ancestors is how many creators of a goroutine a [Goroutine] lists, if the test binary runs with that
@@ -109,7 +109,7 @@ type Point struct {
 
 // A Datagram describes the datagram of a [Point].
 type Datagram struct {
-	Flow   hook.Flow
+	Flow   simnet.Flow
 	Reader []event.Frame // the first stack that has read from its flow
 	Final  bool          // no later one goes to its address, so the test may end before a late copy
 }

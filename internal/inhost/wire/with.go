@@ -2,7 +2,7 @@ package wire
 
 import (
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/service"
 )
 
@@ -38,11 +38,11 @@ type Strictness struct{ User, Password, Database bool }
 
 // Notes are what the surroundings of the test's host have to say about a seed.
 type Notes struct {
-	Substitutions []Substitution  `json:",omitempty"`
-	Unsupported   []string        `json:",omitempty"` // a sentence for each request that was refused
-	Unserved      []hook.Endpoint `json:",omitempty"` // of localhost: dialed while nothing listened
-	Unknown       []string        `json:",omitempty"` // host names that were looked up in vain
-	Contacts      []Contact       `json:",omitempty"`
+	Substitutions []Substitution   `json:",omitempty"`
+	Unsupported   []string         `json:",omitempty"` // a sentence for each request that was refused
+	Unserved      []route.Endpoint `json:",omitempty"` // of localhost: dialed while nothing listened
+	Unknown       []string         `json:",omitempty"` // host names that were looked up in vain
+	Contacts      []Contact        `json:",omitempty"`
 }
 
 // A Contact is something that happened between the tests and a server of -with.

@@ -2,8 +2,6 @@ package installed
 
 import (
 	"cmp"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // Embedded returns the file of a program that is part of the test binary, given a real path with its
@@ -22,5 +20,5 @@ func (f *File) Path() string { return cmp.Or(f.shownAs, f.path) }
 // Install makes an embedded file and the system's directories visible.
 func (v *View) Install(f *File) {
 	v.mountSystem()
-	hook.Of(v.Disk).Install(f)
+	v.Disk.Install(f)
 }

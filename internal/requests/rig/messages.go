@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -78,11 +77,10 @@ func (w *watcher) senders(op wire.Op) (list []sender) {
 	if w.process == nil {
 		return nil
 	}
-	inspector := hook.Of(w.net.World()).Inspector
-	parents := inspector.Parents(w.net.World())
+	parents := w.net.World().Parents()
 	creators := map[uint32]uintptr{}
 	awaits := func(pc uintptr) bool { return runtime.FuncForPC(pc-1).Name() == awaitsResponse[op] }
-	for g := range inspector.Goroutines(w.process) {
+	for g := range w.process.Inspect() {
 		creators[g.Number] = g.Creator
 		if slices.ContainsFunc(g.Stack, awaits) {
 			stack := ownFrames(event.ProgramStack(g.Stack))

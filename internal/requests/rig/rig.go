@@ -9,9 +9,9 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/requests/wire"
 	"github.com/dstkit/dst/internal/server/rows"
 	"github.com/dstkit/dst/internal/service"
@@ -94,10 +94,10 @@ func (r *rig) resolveAll() {
 	}
 	for _, name := range append(names, simnet.Domain) {
 		for more := strings.Contains(name, "."); more; _, name, more = strings.Cut(name, ".") {
-			r.net.DNS().Add(fmt.Sprint("*.", name, ". A ", hook.PublicAddr()))
+			r.net.DNS().Add(fmt.Sprint("*.", name, ". A ", route.PublicAddr()))
 		}
 	}
-	r.net.DNS().Add(fmt.Sprint("*. A ", hook.PublicAddr()))
+	r.net.DNS().Add(fmt.Sprint("*. A ", route.PublicAddr()))
 }
 
 // awaitService waits until the service listens, and has finished the work of its start.

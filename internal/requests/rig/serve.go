@@ -17,7 +17,7 @@ import (
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/launch"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 )
 
 // A link is the connection to the command. In a world, it is used in kernel context.

@@ -8,7 +8,6 @@ import (
 	"unicode"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -117,7 +116,7 @@ func (w *watcher) visited(v *track.Visit, verdict *point.Verdict) {
 		}
 		if w.window.cut == s {
 			w.window.cut = nil
-			hook.Of(w.net).ResetClient(c)
+			c.ResetClient()
 		}
 	}
 }
@@ -208,7 +207,7 @@ func (w *watcher) act(s *session, v *track.Visit, i int, verdict *point.Verdict)
 		win.target = s
 	case !v.Rejectable():
 		win.outcome.Obstacle = v.Obstacle()
-		hook.Of(w.net).ResetClient(s.Connection)
+		s.Connection.ResetClient()
 	case win.trial.Action == wire.Deadlock:
 		v.Reject(verdict, point.Deadlock)
 		s.begin = nil
@@ -252,7 +251,7 @@ func (w *watcher) responding(s *session, v *track.Visit, verdict *point.Verdict)
 	case win.trial.Action == wire.Cut && result.SecondRow > 0:
 		verdict.Send, win.cut = slices.Clone(write[:result.SecondRow]), s
 	default:
-		hook.Of(w.net).ResetClient(s.Connection)
+		s.Connection.ResetClient()
 	}
 }
 

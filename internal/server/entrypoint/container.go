@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // A Container is one run of an image's entry point. Its exported fields are constant. Its exported
@@ -201,7 +201,7 @@ func (c *Container) fail(format string, args ...any) int {
 
 // start starts an installed program with the container's environment and more variables.
 func (c *Container) start(output func(int, []byte), env []string, program string, args ...string) *server.Process {
-	return server.Start(c.Host, hook.Child{Program: dst.Command(program, args...), Env: append(c.environment(), env...), Output: output})
+	return server.Start(c.Host, world.Child{Program: dst.Command(program, args...), Env: append(c.environment(), env...), Output: output})
 }
 
 // startServer starts the command. Its output appears when the container opens.

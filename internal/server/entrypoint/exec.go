@@ -12,11 +12,11 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/server/postgres"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // An Exec is a further command in a container.
@@ -90,7 +90,7 @@ func (c *Container) exec(x Exec) *server.Process {
 	user, _, _ := strings.Cut(cmp.Or(x.User, "root"), ":")
 	env := slices.Concat([]string{"PGUSER=" + user}, c.environment(), x.Env)
 	program := dst.Command("/bin/sh", append([]string{"-c", `cd "$1" && exec <"$2" && shift 2 && exec "$@"`, "sh", dir, input}, x.Args...)...)
-	return server.Start(c.Host, hook.Child{Program: program, Env: env, Output: x.Output, Ended: func(code int, _ syscall.Signal) {
+	return server.Start(c.Host, world.Child{Program: program, Env: env, Output: x.Output, Ended: func(code int, _ syscall.Signal) {
 		if x.Ended != nil {
 			x.Ended(code)
 		}

@@ -9,9 +9,9 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // The server's directories on its host.
@@ -166,7 +166,7 @@ func (in Installation) initialize(w *dst.World, h *dst.Host, options []string) {
 		run(w, h, in.Program, append(options, "--initialize-insecure")...)
 	}
 	defer server.Watch(w, h, in.Program)()
-	p := server.Start(h, hook.Child{Program: dst.Command(in.Program, options...)})
+	p := server.Start(h, world.Child{Program: dst.Command(in.Program, options...)})
 	if !p.Poll(func() bool { return Connect(h, func(*Session) error { return nil }) == nil }) {
 		w.Fatalf("%s has exited: %s", in.Program, LastProblem(h))
 	}

@@ -7,14 +7,14 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/dbwire"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/simnet"
 )
 
 // Kill starts a process that runs KILL CONNECTION for a client. It may be called in kernel context.
 // If the server is full or shutting down, or the client has left, nothing happens.
-func Kill(h *dst.Host, client hook.Session) {
+func Kill(h *dst.Host, client descriptor.Session) {
 	var names []string // the server shows a name if it resolves addresses
 	for _, host := range []string{client.Client.Addr().String(), client.ClientHost, client.ClientHost + "." + simnet.Domain} {
 		names = append(names, fmt.Sprint(host, ":", client.Client.Port()))

@@ -9,7 +9,6 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
@@ -40,12 +39,12 @@ func Server(w *dst.World, s service.Server, programs Programs, env []string) *ds
 	case customary.Postgres:
 		opts := simpostgres.Options{Bin: bin, Settings: s.Settings, User: s.User, Password: s.Password, Database: s.Database,
 			Roles: s.Roles, Databases: s.Databases, Migrations: migrations, Schema: schema, Setup: setup, SetupEnv: setupEnv}
-		hook.Of(&opts).Template = s.Template
+		opts.Tool.Template = s.Template
 		return simpostgres.Start(w, s.Host, opts).Host
 	case customary.MySQL:
 		opts := simmysql.Options{Bin: bin, Settings: s.Settings, User: s.User, Password: s.Password, Database: s.Database,
 			Roles: s.Roles, Databases: s.Databases, Migrations: migrations, Schema: schema, Setup: setup, SetupEnv: setupEnv}
-		*hook.Of(&opts) = mysql.Options{Template: s.Template, LargeLog: true}
+		opts.Tool = mysql.Options{Template: s.Template, LargeLog: true}
 		return simmysql.Start(w, s.Host, opts).Host
 	}
 	return simredis.Start(w, s.Host, simredis.Options{Program: s.Program, Settings: s.Settings}).Host

@@ -13,8 +13,9 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/route"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // A Message is a mail or an HTTP request that another host has received.
@@ -40,7 +41,7 @@ var usualPorts = map[string]protocol{
 var webPorts = []uint16{3000, 4000, 5000, 8000, 8080, 8081, 8888, 9000}
 
 // Outside declares [service.OutsideHost], which accepts all mail and returns the fixed responses of
-// d. Other HTTP requests get status 200 and an empty JSON object. It is reached at [hook.PublicAddr],
+// d. Other HTTP requests get status 200 and an empty JSON object. It is reached at [route.PublicAddr],
 // which the names in the fixed responses have, and at the localhost of h. Received is called on that host.
 func Outside(w *dst.World, h *dst.Host, d service.Description, received func(Message)) {
 	ports := maps.Clone(usualPorts)
@@ -82,13 +83,13 @@ func Outside(w *dst.World, h *dst.Host, d service.Description, received func(Mes
 		})
 	}
 	for _, name := range d.OutsideNames() {
-		w.Net().DNS().Add(fmt.Sprint(name, " A ", hook.PublicAddr()))
+		w.Net().DNS().Add(fmt.Sprint(name, " A ", route.PublicAddr()))
 	}
-	hook.Of(w.Net()).Public = func(_ string, to hook.Endpoint, _ func()) hook.Route {
+	(*world.World)(w).Routes().Public = func(_ string, to route.Endpoint, _ func()) route.Route {
 		if _, served := ports[fmt.Sprint(to.Port)]; !served && slices.Contains(webPorts, to.Port) {
 			to.Port = 80
 		}
-		return hook.Route{Host: service.OutsideHost, To: to}
+		return route.Route{Host: service.OutsideHost, To: to}
 	}
 }
 

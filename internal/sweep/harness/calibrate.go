@@ -114,7 +114,7 @@ func (h *harness) calibrate() {
 
 // runAlone runs a seed up to its first failure, without faults and under the default schedule.
 func (h *harness) runAlone(seed uint64, setup calls.Setup, script *calls.Script) *trial.Outcome {
-	plan := trial.WithScript(sched.Plan{Calm: shrink.DefaultSchedule()}, script)
+	plan := trial.WithScript(trial.Plan{Plan: sched.Plan{Calm: shrink.DefaultSchedule()}}, script)
 	plan.KeepAll(sched.ChooseOperation, true)
 	in := trial.Input{Mode: h.opts.Mode, Plan: &plan, Extent: trial.ToEndOfBody}
 	return h.runner.control(seed, trial.Request{Input: in, Calls: &setup})

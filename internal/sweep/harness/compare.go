@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -32,7 +31,7 @@ func (rn *runner) trace(seed uint64, in trial.Input) tracedRun {
 func (r tracedRun) step(i int) (text string, stack []uintptr) {
 	switch {
 	case i < len(r.Trace().Steps):
-		return hook.Of(r.World).TracedStep(i)
+		return r.Trace().Step(i)
 	case r.Failed():
 		return "the run ended, and failed: " + cause.Summary(r.Failures[0].Message), nil
 	}

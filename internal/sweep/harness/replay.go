@@ -139,7 +139,7 @@ func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit inpu
 		if found && !isSaved || rg.needsAvoided(in, o) {
 			continue
 		}
-		in.aimed = &trial.Input{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}
+		in.aimed = &trial.Input{Plan: plan.Taking(o.Taken), Scenario: o.Taken}
 		if !rg.runner.rerun(in.Seed, rg.request(in)).Failed() {
 			continue
 		}

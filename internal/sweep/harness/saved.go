@@ -20,7 +20,6 @@ import (
 	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
-	"github.com/dstkit/dst/sched"
 )
 
 // A regressions value holds a test's saved failures. It pursues the old ones, and writes new ones.
@@ -216,7 +215,7 @@ func (rg *regressions) replaySource(r *run, d *diagnose.Result) []string {
 }
 
 // defaultSteps returns for how many steps a plan uses the default schedule.
-func defaultSteps(p *sched.Plan) (n uint64) {
+func defaultSteps(p *trial.Plan) (n uint64) {
 	const horizon = 1 << 40 // for ranges without an end
 	for _, steps := range p.Calm {
 		n += min(steps[1], horizon) - min(steps[0], horizon)

@@ -33,7 +33,7 @@ import (
 //	failure panic "shop.Begin" "" "shop.go" 13 "cannot begin"
 //	a line for each step of a point.Scenario
 //	chaos 2
-//	the lines of a sched.Plan
+//	the lines of a trial.Plan
 //	schedule pos
 //	profile lines
 //	avoid "disk-error at /data/*.idx"
@@ -93,7 +93,7 @@ type Failure struct {
 	Rate       Rate
 	Symptom    cause.Symptom      // zero before version 15
 	trial.Mode                    // that the run was made to use
-	Plan       *sched.Plan        // with a decision for each step
+	Plan       *trial.Plan        // with a decision for each step
 	Scenario   *point.Scenario    // or nil
 	Binaries   installed.Manifest // that the run used; their paths are only names
 	body       string             // the comments and the plan, as they are in the file
@@ -104,7 +104,7 @@ type Failure struct {
 
 // read reads a saved failure. Errors are in the result.
 func read(path string, seed uint64) *Failure {
-	s := &Failure{Path: path, Seed: seed, Version: 1, Plan: new(sched.Plan)}
+	s := &Failure{Path: path, Seed: seed, Version: 1, Plan: new(trial.Plan)}
 	data, err := limit.SavedFailure.ReadFile(path)
 	if err == nil {
 		data, err = text.Normalize(data)
@@ -118,7 +118,7 @@ func read(path string, seed uint64) *Failure {
 
 // Inline returns the failure whose text is a part of its test. Errors are in the result.
 func Inline(seed uint64, content string) *Failure {
-	s := &Failure{Path: inlinePath, Shared: true, Seed: seed, Version: 1, Plan: new(sched.Plan)}
+	s := &Failure{Path: inlinePath, Shared: true, Seed: seed, Version: 1, Plan: new(trial.Plan)}
 	s.Err = s.parse(content)
 	return s
 }
@@ -269,7 +269,7 @@ func (s *Failure) parse(content string) error {
 		s.Generation = generation.Generation(max(s.Version, realVersion)) //nolint:gosec // it is below version
 	}
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
-	s.Plan = s.Scenario.Plan(trial.WithScript(*s.Plan, script))
+	s.Plan = trial.WithScript(*s.Plan, script).Taking(s.Scenario)
 	return err
 }
 
@@ -347,7 +347,7 @@ func (s *Failure) text() string {
 }
 
 // Replace stores another run in the file.
-func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, f *event.Failure) error {
+func (s *Failure) Replace(plan *trial.Plan, scenario *point.Scenario, mode trial.Mode, f *event.Failure) error {
 	if err := s.Set(plan, scenario, mode, f); err != nil {
 		return err
 	}
@@ -355,9 +355,9 @@ func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial
 }
 
 // Set is like Replace, but leaves the file as it is.
-func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, f *event.Failure) error {
+func (s *Failure) Set(plan *trial.Plan, scenario *point.Scenario, mode trial.Mode, f *event.Failure) error {
 	mode.Focus = trial.Focus{} // the file fails in any case
-	lines, err := (*point.Scenario)(nil).Plan(*plan).MarshalText()
+	lines, err := plan.Taking(nil).MarshalText()
 	if err != nil {
 		return err
 	}

@@ -6,13 +6,12 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/sched"
 )
 
 func savedFor(t *testing.T, f *event.Failure) string {
 	t.Helper()
 	var s Failure
-	if err := s.Set(new(sched.Plan), nil, trial.Mode{}, f); err != nil {
+	if err := s.Set(new(trial.Plan), nil, trial.Mode{}, f); err != nil {
 		t.Fatal(err)
 	}
 	return s.text()

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -68,7 +69,7 @@ func newFakeWorld(t *testing.T, w *dst.World, names ...string) *fakeWorld {
 
 func (f *fakeWorld) run(w *dst.World, c chaos.Config) {
 	sched.Enter()
-	points := track.New(w.Net())
+	points := track.New(w.Net(), (*world.World)(w).IsS3)
 	points.Close() // it gets no calls
 	engine, err := chaos.New(f, f.sim, w.Net(), points, f.engine, c)
 	f.engine = engine

@@ -13,7 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -38,7 +38,7 @@ func checkpointing(w *dst.World) {
 
 // runCheckpointing runs checkpointing with only the faults of a scenario.
 func runCheckpointing(scenario *point.Scenario, horizon time.Duration) *trial.Outcome {
-	plan := scenario.Plan(shrink.Only(*sched.Whole(), sched.ChooseFault, nil))
+	plan := shrink.Only(*trial.WholePlan(), sched.ChooseFault, nil).Taking(scenario)
 	in := trial.Input{Plan: plan, Scenario: scenario, Horizon: horizon}
 	return bench.Simulate(checkpointing, trial.Request{Input: in, Record: trial.Record{History: true}})
 }

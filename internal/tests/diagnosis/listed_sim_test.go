@@ -12,7 +12,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -53,7 +53,7 @@ func TestListedFaultsGiveSameRun(t *testing.T) {
 		req := trial.Request{Input: trial.Input{Extent: trial.ToEndOfBody}, Record: trial.Record{Decisions: true}}
 		req.Reseed = func(uint64) uint64 { return seed }
 		drawn := bench.Simulate(needsAllHosts, req)
-		req.Plan = new(shrink.Only(*sched.Whole(), sched.ChooseFault, shrink.Of(sched.ChooseFault, drawn.Decisions())))
+		req.Plan = new(shrink.Only(*trial.WholePlan(), sched.ChooseFault, shrink.Of(sched.ChooseFault, drawn.Decisions())))
 		if listed := bench.Simulate(needsAllHosts, req); listed.Fingerprint() != drawn.Fingerprint() {
 			t.Errorf("seed %d has another run when its faults are listed", seed)
 		}
@@ -67,7 +67,7 @@ func TestRecordingDecisionsChangesNoRun(t *testing.T) {
 		req := trial.Request{Input: trial.Input{Extent: trial.ToEndOfBody}, Record: trial.Record{Decisions: true}}
 		req.Reseed = func(uint64) uint64 { return seed }
 		made := bench.Simulate(needsAllHosts, req).Decisions()
-		req.Plan = &sched.Plan{Keep: made[:len(made)/2], ByMark: seed%2 == 0}
+		req.Plan = &trial.Plan{Plan: sched.Plan{Keep: made[:len(made)/2], ByMark: seed%2 == 0}}
 		req.Plan.KeepAll(sched.ChooseOperation, true)
 		recorded := bench.Simulate(needsAllHosts, req)
 		req.Record = trial.Record{NoDecisions: true}

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/tests/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -32,7 +31,7 @@ type loopback struct {
 
 func (l *loopback) answer(query []byte, tcp bool, send func([]byte)) {
 	l.mu.Lock()
-	answer, delay := hook.Of(l.n).Resolve(query, tcp)
+	answer, delay := l.n.DNS().Respond(query, "", tcp)
 	l.mu.Unlock()
 	if answer != nil {
 		time.Sleep(delay)

@@ -17,7 +17,6 @@ import (
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
-	"golang.org/x/sys/unix"
 )
 
 func TestChild(t *testing.T) { child.Main(t) }
@@ -30,27 +29,11 @@ var hooks = map[string]func(w *dst.World, h *dst.Host, seen func()){
 	"ObserveStream": func(w *dst.World, _ *dst.Host, seen func()) {
 		w.Net().ObserveStream = func(simnet.StreamEvent) { seen() }
 	},
-	"Severed": func(w *dst.World, _ *dst.Host, seen func()) {
-		w.Net().Severed = func(string, string, bool) { seen() }
-	},
-	"Told": func(w *dst.World, _ *dst.Host, seen func()) {
-		previous := w.Net().Told // earlier releases required this, so it must not be nil
-		w.Net().Told = func(format string, args ...any) { previous(format, args...); seen() }
-	},
-	"RuleAdded": func(w *dst.World, _ *dst.Host, seen func()) {
-		w.Net().RuleAdded = func(string) { seen() }
-	},
-	"Transferred": func(w *dst.World, _ *dst.Host, seen func()) {
-		w.Net().Transferred = func(simnet.Transfer) { seen() }
-	},
 	"Disk.Observe": func(_ *dst.World, h *dst.Host, seen func()) {
 		h.Disk().Observe(func(simfs.DiskEvent) { seen() })
 	},
 	"Disk.Watch": func(_ *dst.World, h *dst.Host, seen func()) {
 		h.Disk().Watch(func(simfs.Class, time.Duration) { seen() })
-	},
-	"ObserveStalls": func(_ *dst.World, _ *dst.Host, seen func()) {
-		sched.Current().ObserveStalls(func(sched.Stall) func() { return seen })
 	},
 }
 
@@ -111,21 +94,6 @@ func init() {
 			}, func() {})
 		}, dst.Seeds(6))
 	}
-	child.Tests["mutations"] = func(t *testing.T) {
-		dst.Run(t, func(w *dst.World) {
-			h := w.Host("a", func() error { select {} })
-			w.Net().Twice = nil
-			h.Disk().Deafen(nil)
-			w.Host("b")
-			h.Do(func() {
-				f, _ := os.Create("/root/f")
-				c, _ := net.Dial("udp", "b:7")
-				if _, err := c.Write([]byte("x")); err != nil || f.Sync() != nil {
-					w.Failf("a write failed: %v", err)
-				}
-			})
-		}, dst.Seeds(2))
-	}
 }
 
 func TestHooksDoNotChangeEvents(t *testing.T) {
@@ -150,9 +118,6 @@ func TestHooksDoNotChangeEvents(t *testing.T) {
 
 func TestHooksOutlastChaos(t *testing.T) {
 	for name, set := range hooks {
-		if name == "ObserveStalls" {
-			continue // no goroutine stalls after Chaos
-		}
 		t.Run(name, func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {
 				calls := 0 // used in kernel context
@@ -169,32 +134,4 @@ func TestHooksOutlastChaos(t *testing.T) {
 			}, dst.Seeds(4))
 		})
 	}
-}
-
-func TestMutationsOutlastHooks(t *testing.T) {
-	child.Run(t, "mutations", "-dst.mutate").Passes(t).
-		Says(t, "fsync of files does nothing: NOT NOTICED", "each datagram arrives twice: not noticed")
-}
-
-func TestSteppedDoesNotReplaceTimers(t *testing.T) {
-	dst.Run(t, func(w *dst.World) {
-		h := w.Host("a")
-		h.Do(func() {
-			var stepped int64
-			sched.CurrentProcess().Machine().Stepped = func(d int64) { stepped = d }
-			fd, err := unix.TimerfdCreate(unix.CLOCK_REALTIME, unix.TFD_NONBLOCK)
-			if err == nil {
-				due := unix.ItimerSpec{Value: unix.NsecToTimespec(time.Now().Add(time.Hour).UnixNano())}
-				err = unix.TimerfdSettime(fd, unix.TFD_TIMER_ABSTIME, &due, nil)
-			}
-			if err == nil {
-				h.Clock().Step(2 * time.Hour)
-				time.Sleep(time.Second)
-				_, err = unix.Read(fd, make([]byte, 8))
-			}
-			if err != nil || stepped != int64(2*time.Hour) {
-				w.Failf("the timer returned %v, and the hook saw a step of %v", err, time.Duration(stepped))
-			}
-		})
-	}, dst.Seeds(1))
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/simnet"
 	"github.com/google/go-cmp/cmp"
@@ -26,9 +25,9 @@ func (w written) Peek(limit int) []byte { return w[:min(limit, len(w))] }
 // labelWrites appends the labels of the messages on the connection that the host "c" dials.
 func labelWrites(w *dst.World, labels *[]string) (stop func()) {
 	namer := protocol.Namer{Plaintexts: protocol.NewPlaintexts(w.Net().World())}
-	network, hosts := hook.Of(w.Net()), map[int64]string{}
-	tap := network.ObserveStream
-	network.ObserveStream = func(e simnet.StreamEvent) {
+	network, hosts := w.Net(), map[int64]string{}
+	tap := network.StreamTap
+	network.StreamTap = func(e simnet.StreamEvent) {
 		if tap != nil {
 			tap(e)
 		}

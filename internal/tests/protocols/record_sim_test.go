@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event/protocol"
+	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/simnet"
 	"github.com/google/go-cmp/cmp"
 )
@@ -32,7 +33,7 @@ func record(t *testing.T, body func(w *dst.World)) recording {
 	var r recording
 	var tap *protocol.Tap
 	dst.Run(t, func(w *dst.World) {
-		r, tap = recording{dropped: map[uint64]bool{}}, protocol.NewTap(w.Net())
+		r, tap = recording{dropped: map[uint64]bool{}}, protocol.NewTap(w.Net(), (*world.World)(w).IsS3)
 		w.Net().Observe = func(p simnet.PacketEvent) {
 			tap.Packet(p)
 			if p.Verb == simnet.Sent && p.Proto == "udp" {

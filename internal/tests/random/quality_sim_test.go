@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"math/bits"
 	oldrand "math/rand"
 	"math/rand/v2"
 	"sync"
@@ -14,8 +15,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/sweep/bench"
+	"github.com/dstkit/dst/internal/world/bench"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simrand"
 )
@@ -140,12 +140,6 @@ func run(t *testing.T, seed uint64, body func(*dst.World)) {
 	}
 }
 
-func useFormerNumbers() {
-	sched.Enter()
-	defer sched.Leave()
-	hook.Of(sched.Current()).UseFormerNumbers()
-}
-
 func (s samples) check(t *testing.T) {
 	t.Helper()
 	if len(s) == 0 {
@@ -187,16 +181,20 @@ func TestWithinGoroutine(t *testing.T) {
 	}
 }
 
-func TestFormerNumbersFail(t *testing.T) {
+// The mixer of wyrand needs inputs that are far apart. Those of a counter give correlated results.
+func TestCorrelatedGeneratorFails(t *testing.T) {
+	counter := uint64(0x9e3779b900000000)
+	high := bitsOf("counter", func() uint64 {
+		counter++
+		hi, lo := bits.Mul64(counter, counter^0xe7037ed1a0b428db)
+		return hi ^ lo
+	})[0]
 	s := samples{}
-	run(t, 1, func(w *dst.World) {
-		useFormerNumbers()
-		s.consecutive(w)
-	})
-	for _, name := range []string{"math/rand/v2/high", "crypto/rand/high", "World.Rand/high"} {
-		if d := deviation(s[name]); d <= maxDeviation {
-			t.Errorf("%s: the correlated formula passes with %.1f standard deviations", name, d)
-		}
+	for range 3 * triples {
+		s.add(high)
+	}
+	if d := deviation(s[high.name]); d <= maxDeviation {
+		t.Errorf("the correlated formula passes with %.1f standard deviations", d)
 	}
 }
 

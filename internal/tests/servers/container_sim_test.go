@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/entrypoint"
 	"github.com/dstkit/dst/internal/server/postgres"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // A server that is killed between creating a lock file and writing to it leaves the file empty.
@@ -61,7 +61,7 @@ func startPostgresContainer(w *dst.World, c *entrypoint.Container) {
 	var output []byte
 	c.Output = func(_ int, line []byte) { output = append(output, line...) }
 	c.Advanced = func() {}
-	p := server.Start(c.Host, hook.Child{Func: c.Run})
+	p := server.Start(c.Host, world.Child{Func: c.Run})
 	ready := p.Poll(func() bool {
 		var phase entrypoint.Phase
 		server.Atomically(func() { phase = c.Phase() })

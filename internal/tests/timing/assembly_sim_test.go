@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/testdata/mixer"
@@ -246,7 +245,7 @@ func TestSpinNamesWorkWithoutEstimate(t *testing.T) {
 
 func spinOf(t *testing.T, spin func()) string {
 	w := sched.New(1)
-	hook.Of(w).SpinLimit = 100 * time.Millisecond
+	w.SpinLimit = 100 * time.Millisecond
 	err := w.Run(func() {
 		sched.Enter()
 		process := w.NewMachine("busy").Boot()

@@ -1,7 +1,6 @@
 package track
 
 import (
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -16,7 +15,7 @@ const (
 func (t *Tracker) WatchLines(m *sched.Machine, everyVisit bool) {
 	t.everyVisit = t.everyVisit || everyVisit
 	if t.watched == nil {
-		hook.Of(t.world).WatchLines(t.world, t.arrived)
+		t.world.WatchLines(t.arrived)
 	}
 	t.watched = grown(t.watched, int(m.ID()))
 	t.watched[m.ID()] = true
@@ -25,7 +24,7 @@ func (t *Tracker) WatchLines(m *sched.Machine, everyVisit bool) {
 // UnwatchLines ends all effects of WatchLines, which slows the run down.
 func (t *Tracker) UnwatchLines() {
 	if t.watched != nil {
-		hook.Of(t.world).WatchLines(t.world, nil)
+		t.world.WatchLines(nil)
 	}
 	t.watched = nil
 }
@@ -67,7 +66,7 @@ func (t *Tracker) arrived(m *sched.Machine, locked bool) (held bool) {
 	if t.verdict.Hold == nil {
 		return false
 	}
-	t.verdict.Hold.Wake = hook.Of(t.world).HoldCaller(t.world)
+	t.verdict.Hold.Wake = t.world.HoldCaller()
 	return true
 }
 
@@ -76,7 +75,7 @@ func (t *Tracker) newLine() lineID {
 	g := int(sched.CurrentGoroutine())
 	t.latest = grown(t.latest, g)
 	m := code.stacks.next[t.latest[g]]
-	hash := hook.Of(t.world).StackHash()
+	hash := sched.StackHash()
 	if m.hash != hash {
 		t.limitStacks()
 		s, from := code.stacks, t.latest[g]

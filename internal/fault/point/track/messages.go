@@ -1,15 +1,12 @@
 package track
 
 import (
-	"slices"
-
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/simnet"
 )
 
-// A talk names the messages of one connection. It implements [hook.Names].
+// A talk names the messages of one connection.
 type talk struct {
 	protocol.Namer
 	up, down direction // from the client, and from the server
@@ -19,14 +16,12 @@ type talk struct {
 	rejection *protocol.Rejection  // that waits for the server's response, or nil
 }
 
-func (*talk) NamesMessages() {}
-
 func talkOn(c *simnet.Connection) *talk {
-	own := hook.Of(c)
-	if own.Names == nil {
-		own.Names = new(talk)
+	t, ok := c.Owner.(*talk)
+	if !ok {
+		t = new(talk)
+		c.Owner = t
 	}
-	t, _ := own.Names.(*talk)
 	return t
 }
 
@@ -117,7 +112,7 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 	if t.isS3(c.Connection.Server) {
 		talk.S3 = c.Connection.Server
 	}
-	talk.Describe = t.describer(c.Connection.ServerAddr.Port(), c.Connection.ClientAddr.Port())
+	talk.Describe = t.net.Describer(c.Connection.ServerAddr.Port(), c.Connection.ClientAddr.Port())
 	d.start, d.end = c.Position, c.Position+int64(c.Size)
 	d.sending = append(d.sending[:0], talk.Name(c.Client, c.Size, c.Payload)...)
 	if talk.executed = talk.Executed(); len(d.sending) == 0 {
@@ -129,15 +124,13 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 	return true
 }
 
-func (t *Tracker) isS3(host string) bool { return slices.Contains(hook.Of(t.net).S3, host) }
-
 // datagram finds the visit of a call on a UDP socket. Datagrams within a host have none.
 func (t *Tracker) datagram(h *host, c *point.Call) {
-	peer := t.hostAt(c.Remote.Addr())
+	peer := t.net.HostAt(c.Remote.Addr())
 	if peer == h.name || peer == "" && c.Remote.Addr().Unmap().IsLoopback() {
 		return
 	}
-	l := t.datagrams.Name(c.Size, c.Payload, t.describer(c.Remote.Port(), c.Local.Port()))
+	l := t.datagrams.Name(c.Size, c.Payload, t.net.Describer(c.Remote.Port(), c.Local.Port()))
 	slot := len(l.Text) + int(l.Text[len(l.Text)/2]) + int(c.Op/point.Send)*7
 	if peer != "" {
 		slot += 3 * int(peer[len(peer)-1])

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/hashtable"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -79,7 +78,7 @@ var code = struct {
 // every build, and 0 outside of Go programs.
 func (t *Tracker) Caller() uint64 {
 	t.limitStacks()
-	id := t.chain(hook.Of(t.world).StackHash())
+	id := t.chain(sched.StackHash())
 	return code.stacks.chains[id].key
 }
 
@@ -137,7 +136,7 @@ func (t *Tracker) lineAt(pc uintptr) lineID {
 	}
 	f, _ := runtime.CallersFrames([]uintptr{pc}).Next()
 	if frame := event.FrameOf(f); frame.InProgram() {
-		name := point.LineName(frame.File, f.Function, f.Line-hook.Of(t.world).StartLine(&f))
+		name := point.LineName(frame.File, f.Function, f.Line-sched.StartLine(&f))
 		if code.named[name] == 0 {
 			code.named[name] = lineID(len(code.lines)) //nolint:gosec // no executable has that many
 			code.lines = append(code.lines, line{name: name, key: sched.Thing(name).Key(), frame: &frame})

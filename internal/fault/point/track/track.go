@@ -3,12 +3,10 @@
 package track
 
 import (
-	"net/netip"
 	"slices"
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -74,8 +72,7 @@ type Tracker struct {
 
 	net        *simnet.Network
 	world      *sched.World
-	hostAt     func(netip.Addr) string
-	describer  func(a, b uint16) func([]byte) string
+	isS3       func(host string) bool
 	plaintexts *protocol.Plaintexts
 	hosts      []*host // by the ID of their machines; nil until the first call
 	sites      []*Site
@@ -97,9 +94,8 @@ type Tracker struct {
 }
 
 // New returns a tracker for the calls on a network's hosts. It must be closed after the run.
-func New(n *simnet.Network) *Tracker {
-	hooks := hook.Of(n)
-	return &Tracker{net: n, world: n.World(), hostAt: hooks.HostAt, describer: hooks.Describer, plaintexts: protocol.NewPlaintexts(n.World())}
+func New(n *simnet.Network, isS3 func(host string) bool) *Tracker {
+	return &Tracker{net: n, world: n.World(), isS3: isS3, plaintexts: protocol.NewPlaintexts(n.World())}
 }
 
 // A StallChange gives the fault that begins at some time another stall. The zero value changes none.
