@@ -86,7 +86,7 @@ func (e *Effects[K]) violations() []error {
 }
 
 // conclude leaves out missing and partial effects, which the end of the run may have cut off.
-func (e *Effects[K]) conclude(w *sched.World) witness.Conclusion {
+func (e *Effects[K]) conclude(w witness.World) witness.Conclusion {
 	c := witness.Conclusion{Checked: e.r.asked, Informed: e.informed, Returned: cmp.Or(e.r.verdict, e.r.compared)}
 	if e.r.asked && e.r.verdict == nil && len(e.observed) > 0 {
 		c.Violation = e.audit(w, e.observed).lasting(e.promise)

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/witness"
-	"github.com/dstkit/dst/sched"
 )
 
 // A Promise is a set of guarantees about the effects of a service's requests.
@@ -52,7 +51,7 @@ func NewEffects[K comparable](p Promise) *Effects[K] {
 	if p == 0 || p&^(ExactlyOnce|InOrder) != 0 {
 		panic(fmt.Sprintf("oracle: NewEffects: expected a promise such as ExactlyOnce or AtLeastOnce|InOrder, found %d", p))
 	}
-	e, w := &Effects[K]{promise: p, windows: map[string]time.Duration{}, crashWindows: map[string]time.Duration{}}, sched.Current()
+	e, w := &Effects[K]{promise: p, windows: map[string]time.Duration{}, crashWindows: map[string]time.Duration{}}, witness.Current()
 	register(witness.Oracle{
 		MayRepeat: e.mayRepeat, Hosts: e.hosts, Violations: e.violations,
 		Conclude: func() witness.Conclusion { return e.conclude(w) },

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // A replica is the effects that one node of a service has had at some time.
@@ -42,7 +42,7 @@ func (e *Effects[K]) CompareReplica(name string, found []K) error {
 	if e.promise&InOrder == 0 {
 		panic("oracle: CompareReplica: expected a promise with InOrder; for effects without an order, use Compare")
 	}
-	a := e.audit(sched.Current(), found)
+	a := e.audit(witness.Current(), found)
 	this := replica[K]{name, slices.Clone(found)}
 
 	e.r.enter()

@@ -8,9 +8,9 @@ type rate struct {
 	event Event // the end of that correction
 }
 
-// SlewRate is how much a clock is sped up or slowed down to correct it, in parts
+// slewRate is how much a clock is sped up or slowed down to correct it, in parts
 // per billion: what adjtime(3) and ntpd use, 500 parts per million.
-const SlewRate = 500_000
+const slewRate = 500_000
 
 // Monotonic returns the machine's monotonic clock. It starts at the world's time and
 // moves away from it by the machine's drift.
@@ -41,17 +41,17 @@ func (m *Machine) SetDrift(ppb int64) {
 }
 
 // Slew corrects the machine's clock by d nanoseconds, little by little: it runs
-// faster or slower by [SlewRate] until that is done. A correction that is under
+// faster or slower by slewRate until that is done. A correction that is under
 // way ends.
 func (m *Machine) Slew(d int64) {
-	m.w.note(KindFault, m.id, uint64(d)^SlewRate)
+	m.w.note(KindFault, m.id, uint64(d)^slewRate)
 	m.w.Cancel(&m.rate.event)
 	m.rate.slew = 0
 	if d != 0 {
-		m.rate.slew = SlewRate
-		lasts := d * (1e9 / SlewRate)
+		m.rate.slew = slewRate
+		lasts := d * (1e9 / slewRate)
 		if d < 0 {
-			m.rate.slew, lasts = -SlewRate, -lasts
+			m.rate.slew, lasts = -slewRate, -lasts
 		}
 		m.w.Schedule(&m.rate.event, m.w.rt.now+lasts, slewed{m})
 	}

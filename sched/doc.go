@@ -2,6 +2,9 @@
 // goroutine runs, what time it is and which event comes next. All of it follows
 // from one seed.
 //
+// A test uses only [ErrNotOnHost], which the drop-in packages return outside of a host. All other
+// names are the simulator's own, and may change in any release.
+//
 // # Token
 //
 // A [World] is a group of goroutines of which one runs at a time: the holder of the

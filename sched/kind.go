@@ -12,7 +12,7 @@ const (
 	KindPacket                  // the network moved a packet
 	KindFault                   // a fault was injected
 	KindProcess                 // a process was started, killed, paused or resumed
-	KindDisk                    // the disk model made a choice
+	_                           // unused
 	KindUser                    // the test said something
 )
 

@@ -37,8 +37,8 @@ var quirkTexts = [NumQuirks]string{
 	SplitPools:        "missed items of a sync.Pool that were put on another core",
 }
 
-// Clause says what a host with the quirk did.
-func (q Quirk) Clause(host string) string {
+// clause says what a host with the quirk did.
+func (q Quirk) clause(host string) string {
 	if q == LateTimers {
 		return "timers fired up to 1ms late, and together if they were due close to each other"
 	}
@@ -100,7 +100,7 @@ func (m *Machine) drawQuirk(q Quirk) uint64 {
 		if _, kept := ds.plan.keeps(d); !kept {
 			return 0
 		}
-		d.About = q.Clause(m.name)
+		d.About = q.clause(m.name)
 		ds.quirks = append(ds.quirks, d)
 	}
 	return key

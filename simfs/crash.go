@@ -53,10 +53,6 @@ type draws struct {
 
 func (c draws) about(n *Inode) { c.On(sched.ChoosePower, n, c.nth) }
 
-// Crash is called when a process is killed. It does nothing: the page cache belongs to the
-// kernel and keeps what was written.
-func (d *Disk) Crash() {}
-
 // SyncAll makes everything durable, as sync(2) does.
 func (d *Disk) SyncAll() {
 	for _, n := range slices.Clone(d.dirtyFiles()) {

@@ -62,11 +62,6 @@ func losses(t *testing.T, f func(d *Disk)) map[string]int {
 		for i := range got {
 			d := New(sched.New(seed), "a")
 			f(d)
-			before := tree(d)
-			d.Crash()
-			if after := tree(d); after != before {
-				t.Fatalf("a crash changed\n%s\nto\n%s", before, after)
-			}
 			d.PowerLoss(sched.NewStream(seed, "disk"))
 			got[i] = tree(d)
 			// What survived is durable: nothing is left to be lost.

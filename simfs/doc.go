@@ -1,5 +1,22 @@
 // Package simfs models the disks of simulated hosts.
 //
+// # What a test uses
+//
+// A test has the [Disk] of each host.
+//
+//   - Files: [Disk.WriteFile], [Disk.ReadFile], [Disk.MkdirAll], [Disk.List], [Disk.Stat], [Disk.Chmod],
+//     [Disk.Truncate], [Disk.Remove] and [Disk.AddSymlink].
+//   - Faults: [Disk.SetFaults] with [Faults], [Disk.SetSize], [Disk.DropCaches], [Disk.Heal] and
+//     [Disk.Destroy].
+//   - What a power loss takes: [Disk.SetModel] with [Ordered] or [Any], and [Disk.SetWriteback].
+//   - States: [Disk.CrashStates], [Disk.Snapshot] and [Disk.Restore].
+//   - What happened: [Disk.Observe].
+//
+// The names that package os has too are those of package os: see the last section. The rest, such as
+// [Inode], is the simulator's own, and may change in any release.
+//
+// # Files
+//
 // A [Disk] is one host's file system: a tree of directories, regular files,
 // symbolic links, character devices, generated files, and the names of FIFOs
 // and Unix sockets, which package internal/kernel implements. Operations return
@@ -8,13 +25,6 @@
 // Processes run as root, so permission bits are kept and shown, but never enforced. One
 // exception: most generated files cannot be written. Those that a program may replace, such as
 // /etc/hosts, can be: from then on they are ordinary files.
-//
-// # What a test uses
-//
-// A test has the [Disk] of each host. It reads and writes files there, makes them fail or slow
-// ([Faults], [Disk.SetFaults]), says what a loss of power may take ([Model]), and keeps and
-// restores states ([Snapshot]). All names that package os has, too, are package os's: see the
-// last section.
 //
 // # What survives
 //

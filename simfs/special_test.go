@@ -47,7 +47,6 @@ func TestSpecialInodes(t *testing.T) {
 	for seed := range uint64(100) {
 		d := New(sched.New(seed), "a")
 		d.Mknod(d.Root(), "/tmp/x", Socket, 0o755)
-		d.Crash()
 		d.PowerLoss(sched.NewStream(seed, "disk"))
 		_, errno := d.Lookup(d.Root(), "/tmp/x", true)
 		left[errno == 0]++

@@ -5,12 +5,18 @@
 //
 // A test has the [Network] of its world, and changes it while hosts run.
 //
-//   - Links: [Link] and its latencies, a [Dist] such as [Uniform] or [Exponential]; [Rate], [Burst].
-//   - Faults: [Network.Partition], [Network.Cut], [Network.Down], [Network.Heal]; [Rule], [Flapping].
-//   - Names: [DNS], [DNSFault]. Address translation: [Gateway], [NAT].
-//   - What happened: [Counters], [Capture], [PacketEvent].
+//   - Links: [Network.SetDefault], [Network.SetLink], [Network.SetUplink] and their variants, with [Link],
+//     [Rate], [Burst], and a [Dist] such as [Uniform] or [Exponential].
+//   - Faults: [Network.Partition], [Network.Cut], [Network.Hold], [Network.Down], [Network.Flap],
+//     [Network.Rule], and the methods that end them, such as [Network.Heal].
+//   - One connection: [Network.Connections], and [Connection.Reset], [Connection.Expire] and
+//     [Connection.BlackHole].
+//   - Names: [Network.DNS] and [DNSFault]. Address translation: [Network.NAT] and [Gateway].
+//   - What happened: [Network.Counters], [Network.Capture], [Network.Describe], and the fields Trace,
+//     Observe and ObserveStream of [Network].
 //
-// All names that package net has, too, are package net's: see the last section.
+// The names that package net has too are those of package net: see the last section. The rest, such as
+// [Stack], [TCP] and [UDP], is the simulator's own, and may change in any release.
 //
 // # Hosts
 //

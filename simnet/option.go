@@ -126,9 +126,6 @@ func (u *UDP) SetMulticastInterface(ifindex int) syscall.Errno {
 	return 0
 }
 
-// MulticastInterface returns the interface set, or 0.
-func (u *UDP) MulticastInterface() int { return u.mcIf }
-
 // SetMulticastInterface6 sets IPV6_MULTICAST_IF.
 func (u *UDP) SetMulticastInterface6(ifindex int) syscall.Errno {
 	if ifindex != 0 && ifindex != lo && ifindex != eth0 {

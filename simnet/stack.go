@@ -92,9 +92,6 @@ func (s *Stack) Addr() netip.Addr { return s.addr }
 // Addr6 returns the host's IPv6 address on eth0.
 func (s *Stack) Addr6() netip.Addr { return s.addr6 }
 
-// Network returns the network that the host is part of.
-func (s *Stack) Network() *Network { return s.n }
-
 // Interfaces returns the host's interfaces as they are now.
 func (s *Stack) Interfaces() []Iface {
 	a := s.addr.As4()

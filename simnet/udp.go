@@ -112,14 +112,6 @@ func (s *Stack) NewUDP(family int) *UDP {
 	return u
 }
 
-// Family returns syscall.AF_INET or syscall.AF_INET6.
-func (u *UDP) Family() int {
-	if u.v6 {
-		return syscall.AF_INET6
-	}
-	return syscall.AF_INET
-}
-
 // dead reports whether the socket was closed or its process died.
 func (u *UDP) dead() bool { return u.closed || u.life != u.s.life }
 

@@ -1,5 +1,8 @@
 // Package simrand makes random numbers that follow from a seed.
 //
+// A test needs no name of this package: it draws from dst.World.Rand and dst.World.Stream. The names that
+// package math/rand lacks are the simulator's own.
+//
 // # Streams
 //
 // One seed gives many named streams, some of them for each host. They are independent: one more

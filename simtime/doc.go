@@ -1,5 +1,7 @@
 // Package simtime holds the clocks of simulated hosts.
 //
+// A test uses the methods of a host's [Clock], and [Spread] with [Sync]. [Of] is the simulator's own.
+//
 // The world has one monotonic timeline; a host's [Clock] is a view of it, with
 // an offset and a rate of its own. The functions of package time called by a
 // goroutine of the host follow that view: time.Now reads the clock, and timers

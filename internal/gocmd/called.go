@@ -13,9 +13,6 @@ import (
 	"github.com/dstkit/dst/internal/rerun"
 )
 
-// TestCommand returns how this program would be called to run tests.
-func TestCommand() string { return testCommand(nil) }
-
 // Command returns how this program would be called with other arguments.
 func Command(args ...string) string { return shellWords(append(Called(), args...)) }
 

@@ -84,11 +84,6 @@ func (s *Stage) Alias(names ...string) {
 	s.Test.Disk().AddGenerated("/etc/hosts", func() []byte { return []byte(text) })
 }
 
-// To returns the route to an endpoint of a host.
-func To(h *dst.Host, end route.Endpoint) Route {
-	return func(func()) route.Route { return route.Route{Host: h.Name(), To: end} }
-}
-
 // Publish leads connections to a port or socket file of the test's host along a route, unless a
 // process of that host listens there itself. A nil route ends that.
 func (s *Stage) Publish(at route.Endpoint, r Route) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"testing"
@@ -70,13 +71,12 @@ func TestEitherKeyComesFirst(t *testing.T) {
 			t.Errorf("map %s: one key precedes another under %.0f%% of the seeds", name, 100*share)
 		}
 	}
-	order := orderOfMap(100)
-	former := worstPair(t, func() []int {
-		useFormerNumbers()
-		return order()
+	rotated := worstPair(t, func() []int {
+		keys, start := slices.Sorted(slices.Values(orderOfMap(100)())), rand.IntN(100)
+		return slices.Concat(keys[start:], keys[:start])
 	})
-	if math.Abs(former-0.5) <= tolerance {
-		t.Errorf("the former order passes, with %.0f%%", 100*former)
+	if math.Abs(rotated-0.5) <= tolerance {
+		t.Errorf("a fixed order with a random start passes, with %.0f%%", 100*rotated)
 	}
 }
 
