@@ -3,11 +3,7 @@ package sched
 import (
 	"reflect"
 	"testing"
-
-	"github.com/dstkit/dst/internal/tests/seeded"
 )
-
-func init() { seeded.Rapid() }
 
 // What one decision draws depends on no other one.
 func TestDecisionsAreApart(t *testing.T) {

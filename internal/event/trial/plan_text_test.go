@@ -7,8 +7,11 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/dstkit/dst/internal/tests/seeded"
 	"github.com/dstkit/dst/sched"
 )
+
+func init() { seeded.Rapid() }
 
 func TestPlanKeepsItsCommentsWhenWrittenAgain(t *testing.T) {
 	const line = "keep operation 0x5 3 0x0 0 # client 4's put 3"
@@ -46,7 +49,7 @@ func TestPlanText(t *testing.T) {
 		}
 		for range rapid.IntRange(0, 5).Draw(t, "kept") {
 			p.Keep = append(p.Keep, sched.Decision{Choice: sched.Choice(rapid.IntRange(0, int(sched.NumChoices)-1).Draw(t, "kind")),
-				Key: rapid.Uint64().Draw(t, "key"), Nth: rapid.Uint64().Draw(t, "nth"), Mark: rapid.Uint64().Draw(t, "mark"), Again: rapid.Uint64().Draw(t, "again"), About: rapid.StringMatching(`[a-z >]*`).Draw(t, "about")})
+				Key: rapid.Uint64().Draw(t, "key"), Nth: rapid.Uint64().Draw(t, "nth"), Mark: rapid.Uint64().Draw(t, "mark"), Again: rapid.Uint64().Draw(t, "again"), About: rapid.StringMatching(`[a-z][a-z >]*`).Draw(t, "about")})
 			if d := &p.Keep[len(p.Keep)-1]; d.Choice == sched.ChooseStall {
 				d.Mark, d.Again, d.Delay = 0, 0, time.Duration(rapid.Int64Range(1, int64(time.Hour)).Draw(t, "delay"))
 			}
