@@ -14,7 +14,6 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/dstkit/dst/passes"
-	"github.com/dstkit/dst/passes/ignore"
 )
 
 func init() { register.Plugin("dstvet", New) }
@@ -41,11 +40,7 @@ func New(conf any) (register.LinterPlugin, error) {
 	}
 	l := &linter{passes.All()}
 	for _, name := range s.Disable {
-		named := func(a *analysis.Analyzer) bool { return a.Name == name }
-		if slices.ContainsFunc(ignore.Retired, named) {
-			continue
-		}
-		i := slices.IndexFunc(l.analyzers, named)
+		i := slices.IndexFunc(l.analyzers, func(a *analysis.Analyzer) bool { return a.Name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("dstvet: the setting disable names %q, which is not an analyzer, or named twice", name)
 		}

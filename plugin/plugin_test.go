@@ -11,7 +11,7 @@ func TestRegistered(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := create(map[string]any{"sim": true, "disable": []string{"straygo", "sharedstate"}})
+	p, err := create(map[string]any{"sim": true, "disable": []string{"straygo"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -60,7 +60,7 @@ func main() {
 		}
 		passes.AddFlags(flag.CommandLine)
 		flag.String("cachekey", "", "cache results separately for each `key`")
-		unitchecker.Main(withRetired(forUnit(args))...) //dst:ignore wallclock its debug log
+		unitchecker.Main(forUnit(args)...) //dst:ignore wallclock its debug log
 		return
 	}
 	os.Exit(run(args, os.Stdout, os.Stderr))
@@ -172,7 +172,6 @@ func run(args []string, stdout, stderr io.Writer) int {
 		dir, q.rest = q.rest[:n], q.rest[n:]
 		vet = slices.Concat(vet[:1], dir, vet[1:])
 	}
-	warnRetired(q.rest, stderr)
 	if q.baseline != "" {
 		q.rest = slices.Insert(q.rest, 0, "-every")
 	}
@@ -308,7 +307,7 @@ func help(names []string, stdout, stderr io.Writer) int {
 	}
 	for _, name := range names {
 		i := 0
-		all := withRetired(passes.All())
+		all := passes.All()
 		for i < len(all) && all[i].Name != name {
 			i++
 		}

@@ -95,7 +95,7 @@ func vetFlag(arg string) bool {
 var sharedFlags = []string{"sim", "test", "every"}
 
 func isAnalyzer(name string) bool {
-	return slices.ContainsFunc(withRetired(passes.All()), func(a *analysis.Analyzer) bool { return a.Name == name })
+	return slices.ContainsFunc(passes.All(), func(a *analysis.Analyzer) bool { return a.Name == name })
 }
 
 // warnOfNewerGo explains a failure if dstvet's type checker is older than the go command, whose

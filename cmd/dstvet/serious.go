@@ -27,7 +27,7 @@ func parseVetLine(args []string) (vetLine, error) {
 	for _, name := range sharedFlags {
 		own.Bool(name, false, "")
 	}
-	for _, a := range withRetired(passes.All()) {
+	for _, a := range passes.All() {
 		own.Bool(a.Name, false, "")
 	}
 	own.Int("c", 0, "")

@@ -3,7 +3,6 @@ package ignore
 import (
 	_ "embed"
 	"fmt"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
@@ -54,16 +53,17 @@ func run(pass *analysis.Pass) (any, error) {
 		case d.Reason == "":
 			msg = fmt.Sprintf("//dst:ignore %s needs a reason: it ignores nothing without one", strings.Join(d.Names, ","))
 		}
-		var unknown, unused []string
+		var unknown []string
 		for _, n := range d.Names {
-			if !known[n] && !retired(n) {
+			if !known[n] {
 				unknown = append(unknown, n)
 			}
 		}
 		if msg == "" && len(unknown) > 0 {
 			msg = fmt.Sprintf("//dst:ignore names %s, which is not an analyzer of dstvet: expected one of %s", strings.Join(unknown, ", "), strings.Join(names, ", "))
 		}
-		if unused = slices.DeleteFunc(idx.Unused(d), retired); msg == "" && len(unused) > 0 {
+		unused := idx.Unused(d)
+		if msg == "" && len(unused) > 0 {
 			msg = fmt.Sprintf("//dst:ignore %s is of no use: nothing is found here", strings.Join(unused, ","))
 		}
 		if msg != "" {
