@@ -57,9 +57,9 @@ func (ws *waits) blame(f event.Failure, goroutine uint32, waits []sched.Wait) ev
 	f.Advice = workload.Advice(waits[i].Stack)
 	if h := ws.w.hosts.embedder(goroutine, opening); h != nil { // whichever check has noticed, this is the failure
 		f.Kind, f.Place, f.Name, f.Text = event.TimedOut, h.embedding().place, "open", ""
-		f.Former, f.Message = f.Message, h.overdueOpen()
+		f.Message = h.overdueOpen()
 	} else if ws.w.hosts.embedder(goroutine, stopping) != nil {
-		f.Former, f.Message = f.Message, f.Message+": the stop function of Embed has not returned"
+		f.Message += ": the stop function of Embed has not returned"
 	}
 	return f
 }

@@ -37,7 +37,6 @@ func (p *openWait) timeout(err error) event.Failure {
 	f.Text = fmt.Sprintf("%s: %v", p.name, err)
 	f.Waited = p.within
 	f.Message = fmt.Sprintf("%v: %q still false after %v: %v", f.Place, p.name, p.within, err)
-	f.Former = fmt.Sprintf("%v: not within %v: %q: %v", f.Place, p.within, p.name, err)
 	return f.Reporting(p.name, err)
 }
 
@@ -131,7 +130,6 @@ func (c *checks) blameWait(hang event.Failure) event.Failure {
 	f := p.timeout(p.last)
 	f.Waited = c.w.sw.Elapsed() - p.start
 	f.Message = fmt.Sprintf("%v: %q still false after %s, at the run's limit of %v: %v", f.Place, p.name, text.Span(f.Waited), hang.Waited, p.last)
-	f.Former = hang.Message
 	if f.Waited < limit.TCPGivesUp { // after that, the service is more likely stuck than slow
 		f.Advice = fmt.Sprintf("the check would wait for %v; if recovery may take that long, raise dst.Limit", p.within)
 	}

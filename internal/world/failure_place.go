@@ -17,11 +17,7 @@ func failedCheck(message string) event.Failure {
 	caller, _ := runtime.CallersFrames(pcs[:runtime.Callers(4, pcs)]).Next()
 	call := event.FrameOf(caller)
 	place := outsideHelpers(call, call.InProgram())
-	f := event.Failure{Kind: event.FailedCheck, Place: place, Text: message, Message: place.String() + ": " + message}
-	if place != call {
-		f.Former = call.String() + ": " + message
-	}
-	return f
+	return event.Failure{Kind: event.FailedCheck, Place: place, Text: message, Message: place.String() + ": " + message}
 }
 
 // formatted completes the failure of Failf or Fatalf. A format without words names nothing, so its failure

@@ -325,7 +325,6 @@ func (h *Host) lastOutput() (out life.Output) {
 		out.Line = lines[n-1]
 		out.Reason = cmp.Or(errlog.Reason(lines[earlier:]), errlog.Quote(out.Line))
 		out.Clause = fmt.Sprintf("; last output: %.200q", out.Reason)
-		out.FormerClause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}
 	if n > 1 {
 		out.Tail = strings.Join(lines[max(0, n-10):], "\n")

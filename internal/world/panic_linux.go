@@ -89,9 +89,6 @@ func panicked(v any, fatal bool) {
 		origin = event.ProgramStack(firstStack)
 	}
 	failures[0] = failure(message, origin)
-	if message != value {
-		failures[0].Former = f.Message
-	}
 	if !ending.RuntimeError {
 		panics.OmitLogger(&failures[0])
 	}
