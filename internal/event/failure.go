@@ -81,8 +81,8 @@ type Failure struct {
 	AfterExit string `json:"exit,omitempty"`
 	// Brief, if set, is the part of Message that a hunt's baseline holds.
 	Brief string `json:"brief,omitempty"`
-	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
-	Former string `json:"-"`
+	// Log is all that the seed has logged, if it has failed through its testing.T. Patterns may match it.
+	Log string `json:"-"`
 	// Unfiltered is Message with its secrets, if it has any. Patterns and older files may name them.
 	Unfiltered string `json:"-"`
 	// Displaced is the later failure of the run that an earlier release listed first, or nil.
@@ -126,9 +126,10 @@ func (f *Failure) Headline() string {
 	return line
 }
 
-// Matches reports whether match accepts the failure's message, or that of an earlier release.
+// Matches reports whether match accepts the failure's message, with or without its secrets, or its log.
 func (f *Failure) Matches(match func(message string) bool) bool {
-	return match(f.Message) || f.Former != "" && match(f.Former) || f.Unfiltered != "" && match(f.Unfiltered)
+	matchesIfSet := func(text string) bool { return text != "" && match(text) }
+	return match(f.Message) || matchesIfSet(f.Log) || matchesIfSet(f.Unfiltered)
 }
 
 // HideSecrets filters the texts that identify the failure, so that it equals its copies in files.

@@ -111,15 +111,11 @@ type Output struct {
 	Reason string // the message that explains an exit
 	Tail   string // the last few lines, if there are several
 
-	Clause       string // quotes the message that explains an exit, for a failure's message
-	FormerClause string // as earlier releases worded it, or "" if they did not differ
+	Clause string // quotes the message that explains an exit, for a failure's message
 }
 
 // AddTo adds the output to a failure.
 func (out Output) AddTo(f *event.Failure) {
-	if out.FormerClause != "" {
-		f.Former = cmp.Or(f.Former, f.Message) + out.FormerClause
-	}
 	f.Message += out.Clause
 	if out.Reason != "" && f.Kind == event.EarlyExit {
 		f.Text += ": " + out.Reason

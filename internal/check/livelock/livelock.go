@@ -99,7 +99,6 @@ func LocateSpin(f event.Failure, host string, samples []sched.Sample) event.Fail
 
 	// Baselines and saved failures identify a spin by these words.
 	f.Brief = strings.Replace(f.Message, "of CPU time", "of real time", 1)
-	f.Former = f.Brief
 	f.Message += "; if the computation is finite, allow it with " + ownLimit
 	return f
 }
@@ -150,7 +149,6 @@ func LocateExcess(f event.Failure, excess sched.Excess, watch trial.Watch, out *
 		f.Host = excess.Host
 		return f
 	}
-	f.Former = f.Message
 	switch {
 	case retry.Step > 0:
 		const format = "host %s retries without a pause or a bound (left to run, it makes %d round trips to host %s in %s); add a backoff, or accept it with %s"

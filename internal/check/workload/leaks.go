@@ -6,7 +6,6 @@ import (
 	"math"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/check/inventory"
@@ -266,7 +265,6 @@ func (l *leakCheck) report(leak leaks.Leak) {
 	}
 	f.Kind, f.Host, f.Stack = event.Leak, leak.Host, leak.Stack()
 	f.Place = cmp.Or(origin.Place, f.Place)
-	f.Former = strings.Replace(f.Message, c.after(), c.afterPatience(), 1)
 	if g := leak.Goroutine; g != nil {
 		f.Goroutine = g.Number
 	}

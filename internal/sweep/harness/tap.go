@@ -22,8 +22,6 @@ type tap struct {
 	errors []loggedError
 	open   bool // the last error may have more lines
 	count  int  // the errors that are not known
-
-	subtests bool // have logged something
 }
 
 type loggedError struct {
@@ -53,7 +51,6 @@ func (t *tap) filter(line []byte) []byte {
 // watch receives a line of a subtest, which prints it itself.
 func (t *tap) watch(line []byte) {
 	if w := sched.Current(); w != nil {
-		t.subtests = true
 		t.note(line, w.Elapsed())
 	}
 }
@@ -105,16 +102,13 @@ func (t *tap) fail(o *trial.Outcome, logged string) {
 	const unnamed = "t.Error, t.Fail or the like was called"
 	whole := strings.TrimSpace(logged)
 	if len(t.errors) == 0 { // t.Fail
-		o.Fail(event.Failure{Kind: event.FailedCheck, Message: unnamed, Detail: logged, Former: whole})
+		o.Fail(event.Failure{Kind: event.FailedCheck, Message: unnamed, Detail: logged, Log: whole})
 	} else if len(t.errors) > 1 && t.known != nil && t.known(&event.Failure{Message: whole}) {
 		whole = ""
 	}
-	if t.subtests { // earlier releases had this message for their failures
-		whole = unnamed + "\n" + whole
-	}
 	for _, e := range t.errors {
 		f := e.failure()
-		f.Former = whole
+		f.Log = whole
 		f.Logged = e.earlier
 		o.FailAt(f)
 	}

@@ -58,10 +58,6 @@ func init() {
 		}, dst.Seeds(3))
 	}
 	child.Tests["logged exit"] = func(t *testing.T) {
-		var options []dst.Option
-		if pattern := os.Getenv("EXPECT"); pattern != "" {
-			options = append(options, dst.ExpectFailure(pattern))
-		}
 		dst.Run(t, func(w *dst.World) {
 			w.Host("server").Do(func() {
 				fmt.Fprintln(os.Stderr, "2026-01-01T00:00:00.000Z\tFATAL\tstore/open.go:12\tcannot open the store")
@@ -69,7 +65,7 @@ func init() {
 				fmt.Fprintln(os.Stderr, "2026-01-01T00:00:00.000Z\tINFO\tstore/tick.go:30\ttick")
 				os.Exit(1)
 			})
-		}, append(options, dst.Seeds(1))...)
+		}, dst.Seeds(1))
 	}
 }
 
@@ -90,7 +86,4 @@ func TestExitShowsFatalLine(t *testing.T) {
 	child.RunIn(t, t.TempDir(), "logged exit", nil, "-dst.shrink=1m").
 		Has(t, `(exit status 1); last output: "FATAL cannot open the store"`, "last output: FATAL cannot open the store").
 		HasNot(t, "output: \t/go/proc.go", "server  \t/go/proc.go")
-
-	// Saved failures and patterns may have the words of earlier releases.
-	child.RunIn(t, t.TempDir(), "logged exit", []string{`EXPECT=last output: "2026.*tick"`}).Passes(t)
 }
