@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/testbin"
@@ -94,44 +93,16 @@ func (r *record) endOf(state *os.ProcessState) (end report.Entry) {
 	for _, s := range r.sweeps {
 		end.Shard = max(end.Shard, s.Shard)
 	}
-	_, seesEnd := any(new(testing.M)).(ender)
-	finished := r.finished || !seesEnd
 	killed := killedBy(state) != 0
 	endsEarly := func(arg string) bool { return strings.HasPrefix(arg, "-test.failfast") && !state.Success() }
-	end.Exited = end.Shard > 0 && finished && !killed && !slices.ContainsFunc(os.Args, endsEarly)
-	afterFailure := finished && r.failed.Load()
+	end.Exited = end.Shard > 0 && r.finished && !killed && !slices.ContainsFunc(os.Args, endsEarly)
+	afterFailure := r.finished && r.failed.Load()
 	switch code := state.ExitCode(); {
 	case code == 0 || code == testsFailed && afterFailure:
 	case code != 1 || !afterFailure:
 		end.Outside = &report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed}
-	case r.finished && r.held != nil && failsByItself():
-		end.Outside = &report.Outside{Message: "TestMain has a failure of its own; see the output of go test"}
+	default:
+		end.Outside = &report.Outside{Message: "TestMain has a failure of its own, or does not pass the result of m.Run to os.Exit; see the output of go test"}
 	}
 	return end
-}
-
-// failsByItself reports whether a TestMain that has replaced testsFailed by 1 had a reason. It may do so
-// with any failure, so the binary runs again without tests.
-func failsByItself() bool {
-	return statusWithoutTests(pretending) != 1 || statusWithoutTests(unsupervised) != 0
-}
-
-// statusWithoutTests returns the exit status of the binary for a value of recordVar, or -1.
-func statusWithoutTests(mode string) int {
-	args := slices.Insert(slices.Clone(os.Args), 1, "-test.list=^$")
-	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, recordVar+"=") })
-	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
-	if err != nil {
-		return -1
-	}
-	defer closeAll(null)
-	p, err := testbin.Start(testbin.Self, args, append(env, recordVar+"="+mode), null, null, null)
-	if err != nil {
-		return -1
-	}
-	state, err := p.Wait()
-	if err != nil {
-		return -1
-	}
-	return state.ExitCode()
 }

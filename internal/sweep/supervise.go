@@ -31,7 +31,6 @@ const (
 	// [secret.Join], and a third one may be plainMark.
 	recordVar    = "DST_RECORD"
 	unsupervised = "none"
-	pretending   = "pretend" // like unsupervised, but m.Run reports a failure: see failsByItself
 
 	// MaxCrashes is how many runs may end the test process before their sweep stops.
 	MaxCrashes = 10
@@ -49,10 +48,6 @@ func Supervise(check func([]*Sweep) (ok bool)) {
 	secret.Join(secrets)
 	defer func() { _ = os.Setenv(recordVar, unsupervised+"\n"+secrets) }()
 	defer testbin.JoinLogs()
-	if m, ok := any(new(testing.M)).(ender); ok && path == pretending {
-		m.DSTWatchEnd(func(int) int { return testsFailed })
-		return
-	}
 	if path == unsupervised {
 		return
 	} else if path != "" {
@@ -87,16 +82,12 @@ func newChannel() (channel, error) {
 // String returns the paths of the files, for attach.
 func (c channel) String() string { return c.record.Name() + " " + c.crash.Name() }
 
-// A resumer is the testing.M of a simulation build.
-type resumer interface {
+// A watcher is the testing.M of a simulation build.
+type watcher interface {
 	DSTResume(recall func(test string) (ended, failed bool), record func(test string, failed bool))
+	DSTWatchFailures(func(test string))
+	DSTWatchEnd(func(code int) int)
 }
-
-// A watcher is the same, in a later release.
-type watcher interface{ DSTWatchFailures(func(test string)) }
-
-// An ender is the same, in a still later one.
-type ender interface{ DSTWatchEnd(func(code int) int) }
 
 // attach prepares the supervised process, given the paths of a channel.
 func attach(paths string) error {
@@ -104,15 +95,13 @@ func attach(paths string) error {
 	if err := current.open(record); err != nil {
 		return err
 	}
-	if m, ok := any(new(testing.M)).(resumer); ok {
+	if m, ok := any(new(testing.M)).(watcher); ok {
 		m.DSTResume(current.recall, current.testEnded)
-	}
-	if m, ok := any(new(testing.M)).(watcher); ok && setting.Last("json") != "" {
-		m.DSTWatchFailures(current.testFailing)
-		current.watched = true
-	}
-	if m, ok := any(new(testing.M)).(ender); ok && current.watched {
-		m.DSTWatchEnd(current.testsEnded)
+		if setting.Last("json") != "" {
+			m.DSTWatchFailures(current.testFailing)
+			m.DSTWatchEnd(current.testsEnded)
+			current.watched = true
+		}
 	}
 	f, err := os.Create(crash) //nolint:gosec // the supervisor's file
 	if err != nil {
