@@ -67,7 +67,7 @@ func (r *recording) bracket() report.Entry {
 	return report.Entry{Package: report.AllPackages, Test: r.packages, Shard: r.shard.N}
 }
 
-// end writes the entries of dst test, and then the last summary of each package.
+// end writes the entries of dst test.
 func (r *recording) end(status error) error {
 	handovers, err := gocmd.Decode[report.Handover](r.watch.Handover.Bytes(), nil)
 	errs := []error{err}
@@ -78,11 +78,6 @@ func (r *recording) end(status error) error {
 	for _, e := range r.ownEntries(status, handovers) {
 		if stream != "" {
 			errs = append(errs, report.Append(stream, e))
-		}
-	}
-	for _, h := range handovers {
-		if h.Entry.Sweep != nil {
-			errs = append(errs, report.Append(h.Stream, h.Entry))
 		}
 	}
 	return errors.Join(errs...)
@@ -105,7 +100,7 @@ func (r *recording) ownEntries(status error, handovers []report.Handover) (list 
 		if pkg == filesPackage {
 			pkg = "." // as in the results
 		}
-		if !slices.ContainsFunc(handovers, func(h report.Handover) bool { return h.Entry.Package == pkg }) {
+		if !slices.ContainsFunc(handovers, func(h report.Handover) bool { return h.Package == pkg }) {
 			list = append(list, r.failureOf(pkg))
 		}
 	}

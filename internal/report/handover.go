@@ -6,11 +6,10 @@ import (
 	"os"
 )
 
-// A Handover tells dst test that a package records its own failures. If the entry has a summary,
-// dst test writes it to the stream, after the failures of other packages.
+// A Handover tells dst test that a package records its own failures.
 type Handover struct {
-	Stream string // or "" if the package has no sweep
-	Entry  Entry
+	Package string
+	Stream  string // or "" if it has no sweep
 }
 
 // AppendTo adds h as a JSON line to the file that dst test has created.

@@ -33,7 +33,7 @@ type record struct {
 	failed   atomic.Bool       // a test or a fuzz target has failed; see testFailing
 	finished bool              // m.Run has returned; see testsEnded
 	watched  bool              // t.Fail calls testFailing
-	held     *report.Handover  // the summary that has yet to be written; see emit
+	held     *heldSummary      // the summary that has yet to be written; see emit
 
 	turn     int      // see turn.go
 	selected []string // the tests of this turn, unless it is the first
@@ -75,7 +75,7 @@ type entry struct {
 
 	Finished bool `json:",omitzero"`
 
-	Held *report.Handover `json:",omitzero"`
+	Held *heldSummary `json:",omitzero"`
 
 	Released bool `json:",omitzero"` // the latest Held is in its stream
 }

@@ -8,9 +8,15 @@ import (
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
+// A heldSummary is the last entry of a sweep, before it is written.
+type heldSummary struct {
+	Stream string
+	Entry  report.Entry
+}
+
 // emit adds an entry of a sweep to a stream. The summary waits in the record until another sweep has
-// an entry, or until the supervisor ends. It is then the last line, where scripts expect it, and a
-// binary that is killed after its last sweep leaves that sweep incomplete.
+// an entry, or until the supervisor ends. So a binary that is killed after its last sweep leaves that
+// sweep incomplete.
 func (r *record) emit(stream string, e report.Entry) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -22,9 +28,9 @@ func (r *record) emit(stream string, e report.Entry) error {
 		}
 	}
 	if e.Plan != nil && r.file != nil { // if the supervisor is killed, the results will show it
-		handOver(report.Handover{Stream: stream, Entry: report.Entry{Package: e.Package}})
+		handOver(report.Handover{Package: e.Package, Stream: stream})
 	}
-	if h := (&report.Handover{Stream: stream, Entry: e}); e.Sweep != nil && r.write(entry{Held: h}, new(slot)) {
+	if h := (&heldSummary{Stream: stream, Entry: e}); e.Sweep != nil && r.write(entry{Held: h}, new(slot)) {
 		r.held = h
 		return nil
 	}
@@ -37,18 +43,17 @@ func (r *record) endStream(end report.Entry) error {
 		emitOutside(report.Entry{Shard: end.Shard, Outside: end.Outside})
 	}
 	if r.held == nil {
-		handOver(report.Handover{Entry: report.Entry{Package: testbin.Package()}})
+		handOver(report.Handover{Package: testbin.Package()})
 		return nil
 	}
 	r.held.Entry.Exited = end.Exited
-	if handOver(*r.held) {
-		return nil
-	}
 	return report.Append(r.held.Stream, r.held.Entry)
 }
 
-// handOver passes an entry to dst test, and reports whether that command is there to take it.
-func handOver(h report.Handover) bool { return h.AppendTo(testbin.HandoverFile()) == nil }
+// handOver passes h to dst test.
+func handOver(h report.Handover) {
+	_ = h.AppendTo(testbin.HandoverFile()) // it fails if that command has not started the tests
+}
 
 // emitOutside adds a failure outside the seeds.
 func emitOutside(e report.Entry) {
