@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"slices"
 	"syscall"
@@ -10,7 +9,6 @@ import (
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/sweep/setting"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // Seeds is a set of seeds.
@@ -74,9 +72,6 @@ func Divide(seeds Seeds, set *setting.Settings, warn func(notice.Notice)) (Seeds
 	}
 	if p.Divided() {
 		warn(notice.Shard.With(seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
-	} else if task, _ := dialect.SlurmShard(os.LookupEnv); task.Divided() && set.Part.Text == "" {
-		const format = "this task of a Slurm array runs all its seeds; set DST_PARTS=%d if all tasks are given the same, or else DST_PART=1/1"
-		testbin.Notice(fmt.Sprintf(format, task.Of)) // without an ID, so that -dst.notices fails no working script
 	}
 	return mine, p, nil
 }

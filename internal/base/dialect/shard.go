@@ -87,6 +87,11 @@ func FindShard(part Value, env func(string) (string, bool)) (p Shard, doubt stri
 		}
 		return whole, "", fmt.Errorf("%s=%s says how many machines there are, but nothing says which one this is: set DST_PART=3/%[2]s on the third of them", PartsVariable, total)
 	}
+	task, _ := SlurmShard(env) // without DST_PARTS, nothing has to be there
+	if task.Divided() {
+		const format = "this task of a Slurm array runs all its seeds; set %s=%d if all tasks are given the same, or else DST_PART=1/1"
+		return whole, fmt.Sprintf(format, PartsVariable, task.Of), nil
+	}
 	return whole, "", nil
 }
 

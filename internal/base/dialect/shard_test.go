@@ -60,7 +60,7 @@ func TestAskedPart(t *testing.T) {
 		{env: slurm(5, 5, 5, 1), partition: "5/8", n: 5, of: 8},
 		{env: slurm(2, 1, 8, 3), err: "evenly spaced indices, found task 2 among 3 from 1 to 8"},
 		{env: slurm(2, 1, 7, 3), err: "evenly spaced"},
-		{env: slurm(2, 1, 4, 4) + " DST_PARTS=", n: 1, of: 1},
+		{env: slurm(2, 1, 4, 4) + " DST_PARTS=", n: 1, of: 1, doubt: "set DST_PARTS=4"},
 		{env: slurm(2, 1, 8, 3) + " DST_PARTS=", n: 1, of: 1},
 		{env: slurm(2, 1, 4, 4) + " CI_NODE_INDEX=3 CI_NODE_TOTAL=8", n: 3, of: 8},
 		{env: "SLURM_ARRAY_TASK_ID=2", n: 1, of: 1},
