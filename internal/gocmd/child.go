@@ -16,9 +16,7 @@ import (
 // runTests runs go test, and then prints the notices that the test binaries left for the user.
 // Their progress and the summaries of interrupted sweeps reach stderr while they run.
 func runTests(argv []string, vars []variable, stderr io.Writer, watch *Watch) error {
-	// The name is part of go test's cache key for tests that use an earlier release of dst. Its
-	// random part repeats if this command is a simulation build.
-	f, err := os.CreateTemp("", fmt.Sprintf("dst-notices-%d-*", os.Getpid()))
+	f, err := os.CreateTemp("", "dst-notices-*")
 	if err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}

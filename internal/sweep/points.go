@@ -60,7 +60,7 @@ func (s *Sweep) ReportPoints(dir func() (string, error)) string {
 		return line + more
 	}
 	path, err := dir()
-	if path = filepath.Join(path, s.Test.OutputName()+"_points.html"); err == nil {
+	if path = filepath.Join(path, s.Test.StoredName()+"_points.html"); err == nil {
 		tests := []report.Entry{{Package: testbin.Package(), Test: s.Test.Name, Points: s.points}}
 		err = artifact.Write(path, 0o600, func(w io.Writer) error { return page.WritePoints(w, tests) })
 	}

@@ -215,7 +215,7 @@ func (s *Sweep) crashed(how, dump string) {
 		f.Message += ": " + text.FirstLine(f.Detail)
 	}
 	message := fmt.Sprintf("%s: %s\n    rerun: %s %s\n", s.Test.Name, f.Message, s.Command, run.Flag())
-	name := s.Test.OutputName() + "_" + run.Subtest()
+	name := s.Test.StoredName() + "_" + run.Subtest()
 	if s.Phase == Running {
 		s.End(&Result{Run: report.Seed{Seed: run.Seed, Saved: run.Saved != "", Verdict: report.Crashed, Failures: []event.Failure{f}}})
 	} else {

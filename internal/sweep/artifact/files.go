@@ -60,7 +60,7 @@ func WriteString(path string, mode fs.FileMode, content string) error {
 
 // WritePackets writes the packets of a run to a file in dir, and returns its path.
 func (t Test) WritePackets(dir string, o *trial.Outcome) (string, error) {
-	path := filepath.Join(dir, fmt.Sprintf("%s_seed=%d.pcapng", inPackage(t.OutputName()), o.Seed()))
+	path := filepath.Join(dir, fmt.Sprintf("%s_seed=%d.pcapng", inPackage(t.StoredName()), o.Seed()))
 	if err := WriteString(path, 0o600, o.Packets.String()); err != nil {
 		return "", fmt.Errorf("the packets cannot be written: %w", err)
 	}

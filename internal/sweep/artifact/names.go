@@ -15,7 +15,7 @@ type Test struct {
 	Call int // earlier calls by the same test
 }
 
-// StoredName returns the name for the test's stored files. It is unique, and valid in a Go module.
+// StoredName returns the name for the test's files. It is unique, and valid in a Go module.
 func (t Test) StoredName() string {
 	var b strings.Builder
 	for _, c := range t.Name {
@@ -43,15 +43,6 @@ func shortName(name string) string {
 	}
 	sum := sha256.Sum256([]byte(name))
 	return fmt.Sprintf("%s~%x", strings.ToValidUTF8(name[:160], ""), sum[:8])
-}
-
-// OutputName returns the name of a report or capture of one call of Run. Scripts may rely on the
-// result of [FileName], so a test keeps it unless it loses more than the slashes.
-func (t Test) OutputName() string {
-	if name := FileName(t.Name); t.Call == 0 && name == strings.ReplaceAll(t.Name, "/", "_") {
-		return name
-	}
-	return t.StoredName()
 }
 
 // inPackage qualifies a name for a directory that the tests of several packages share.

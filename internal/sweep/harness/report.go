@@ -147,7 +147,7 @@ func (rp *reporter) writeFilesWith(t *testing.T, in input, rep *report.Report, f
 	if testbin.Flag("artifacts") == "true" {
 		dir, err = t.ArtifactDir(), nil
 	}
-	base := filepath.Join(dir, rp.test.OutputName()+"_"+in.Subtest())
+	base := filepath.Join(dir, rp.test.StoredName()+"_"+in.Subtest())
 	if in.focus.Alone && in.file == nil { // another failure of the seed may have its own report
 		base += fmt.Sprintf("-%04x", uint16(sched.Thing(fmt.Sprint(in.focus.Essence())).Key())) //nolint:gosec // a short hash
 	}
@@ -182,7 +182,7 @@ func (rp *reporter) writeFront() string {
 		return ""
 	}
 	dir, err := rp.pageDir()
-	path := filepath.Join(dir, rp.test.OutputName()+"_sweep.html")
+	path := filepath.Join(dir, rp.test.StoredName()+"_sweep.html")
 	if err == nil {
 		err = artifact.Write(path, 0o600, func(w io.Writer) error { return page.WriteSweep(w, overview, dir) })
 	}
