@@ -57,14 +57,16 @@ func testAndRecord(own gocmd.Flags, line gocmd.Line, args []string, stderr io.Wr
 	return status
 }
 
-// isBracketed reports whether the results get an entry before and after those of the packages. A shard
-// needs them, since a package that has not begun leaves no trace.
-func (r *recording) isBracketed() bool {
-	return r.several && r.shard.Divided() && filepath.IsAbs(r.stream)
-}
+// isBracketed reports whether the results get an entry before and after those of the packages. They show
+// that dst test was killed, since a package that has not begun leaves no trace.
+func (r *recording) isBracketed() bool { return r.several && filepath.IsAbs(r.stream) }
 
 func (r *recording) bracket() report.Entry {
-	return report.Entry{Package: report.AllPackages, Test: r.packages, Shard: r.shard.N}
+	e := report.Entry{Package: report.AllPackages, Test: r.packages}
+	if r.shard.Divided() {
+		e.Shard = r.shard.N
+	}
+	return e
 }
 
 // end writes the entries of dst test.

@@ -46,7 +46,7 @@ type Entry struct {
 	Sweep   *Sweep   `json:"sweep,omitempty"`
 }
 
-// AllPackages is the package of the entries that dst test writes for a shard. Their test is
+// AllPackages is the package of the entries that dst test writes for several packages. Their test is
 // the list of its packages, and they have at most Exited and Outside.
 const AllPackages = "..."
 

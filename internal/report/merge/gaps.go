@@ -103,7 +103,7 @@ func (all *Results) addPackageGaps(o *report.Overview, shards map[string][]*atte
 	}
 	for _, packages := range slices.Sorted(maps.Keys(all.exited)) {
 		if !all.exited[packages] {
-			message := fmt.Sprintf("no shard has run dst test %s to its end, so there may be further packages; run one shard again", packages)
+			message := fmt.Sprintf("dst test %s has not run to its end, so there may be further packages; run it again, or one of its shards", packages)
 			o.Incomplete = append(o.Incomplete, report.Remark{Message: message})
 		}
 	}
