@@ -4,36 +4,30 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/seam"
 )
 
-const usage = `Dstrewrite runs the go command for simulation builds.
+const usage = `Dstrewrite shows and makes the changes to source code that a simulation needs.
 
 Usage:
 
-	dstrewrite build|install|list|run|test|vet [go command arguments]
-	dstrewrite env [-json]    print the environment in which plain go, gopls and dlv do the same
-	dstrewrite diff           print the patches to the standard library
 	dstrewrite swap [-d | -w | -u] [-n] [-tag dst] [packages]
 	                          swap imports for the drop-in packages, in copies of your files
+	dstrewrite list [go list flags] [packages]
+	                          list the packages of a simulation build
+	dstrewrite diff           print the patches to the standard library
 	dstrewrite version        print versions, for bug reports
 	dstrewrite help           print this help
 
 Examples:
 
-	dstrewrite test ./...                     test all packages in simulation
-	dstrewrite test -race -run TestSync .     with go test flags
-	dstrewrite test -tags dstswap ./...       with imports swapped, in this build only
-	go tool dstrewrite test ./...             when your go.mod has it as a tool
-	dstrewrite vet -vettool=dstvet -sim .     find nondeterminism that remains in simulation
-	eval "$(dstrewrite env)"                  for this shell
+	dstrewrite swap -w ./...                                 write the copies
+	dstrewrite list -tags dstswap -f '{{.Imports}}' ./...    show the imports of a swapped build
 
-The go command's flags and exit code pass through; the build tags dst, dstsim,
-netgo and osusergo are added.
+The command dst builds and runs simulation tests.
 `
 
 // program is the name in messages.
@@ -51,17 +45,12 @@ func dispatch(args []string, stdout, stderr io.Writer) error {
 		return gocmd.ExitCode(2)
 	}
 	name, rest := args[0], args[1:]
-	if gocmd.Known(name) {
-		return program.Forward(name, rest, programs.Swap, stderr)
-	}
 	switch name {
 	case "help", "-h", "-help", "--help":
 		_, err := io.WriteString(stdout, usage)
 		return err
-	case programs.Verb:
-		return programs.Serve(os.Stdin, stdout, stderr)
-	case "env":
-		return program.Env(rest, stdout, stderr)
+	case "list":
+		return program.Forward(name, rest, programs.Swap, stderr)
 	case "diff":
 		if err := gocmd.NoArgs("diff", rest); err != nil {
 			return err
@@ -76,6 +65,5 @@ func dispatch(args []string, stdout, stderr io.Writer) error {
 	case "version", "-version", "--version":
 		return program.Version(rest, stdout, stderr)
 	}
-	return gocmd.UsageError(fmt.Sprintf("unknown command %q: expected %s, env, diff, swap, version or help; run dstrewrite help for examples",
-		name, strings.Join(gocmd.Verbs, ", ")))
+	return gocmd.UsageError(fmt.Sprintf("unknown command %q: expected swap, list, diff, version or help; to build or test, use the command dst", name))
 }

@@ -17,11 +17,11 @@ import (
 
 // A Builder builds test binaries of the standard library.
 type Builder struct {
-	Toolchain  *seam.Toolchain
-	GOROOT     string // of simulation builds
-	Module     string // folder of this module
-	Dir        string // for what is built
-	dstrewrite string
+	Toolchain *seam.Toolchain
+	GOROOT    string // of simulation builds
+	Module    string // folder of this module
+	Dir       string // for what is built
+	dst       string
 }
 
 // NewBuilder returns a Builder for the Go installation that is selected in the
@@ -39,8 +39,8 @@ func NewBuilder(module, dir string) (*Builder, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Builder{Toolchain: t, GOROOT: tree.GOROOT, Module: module, Dir: dir, dstrewrite: filepath.Join(dir, "dstrewrite")}
-	return b, b.run(b.Toolchain.Go(), "build", "-o", b.dstrewrite, "./cmd/dstrewrite")
+	b := &Builder{Toolchain: t, GOROOT: tree.GOROOT, Module: module, Dir: dir, dst: filepath.Join(dir, "dst")}
+	return b, b.run(b.Toolchain.Go(), "build", "-o", b.dst, "./cmd/dst")
 }
 
 // Source returns the folder of a package of the standard library.
@@ -61,7 +61,7 @@ func (b *Builder) Simulated(pkg string) (string, error) {
 		return "", err
 	}
 	bin := filepath.Join(b.Dir, flat(pkg)+".sim")
-	args := append([]string{b.dstrewrite, "test", "-c", "-overlay=" + overlay, "-o", bin}, link.Flags...)
+	args := append([]string{b.dst, "test", "-c", "-overlay=" + overlay, "-o", bin}, link.Flags...)
 	return bin, b.run(append(args, pkg)...)
 }
 

@@ -64,8 +64,8 @@ func measured(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dstrewrite := filepath.Join(dir, "dstrewrite")
-	run(t, toolkit, "go", "build", "-o", dstrewrite, "./cmd/dstrewrite")
+	dst := filepath.Join(dir, "dst")
+	run(t, toolkit, "go", "build", "-o", dst, "./cmd/dst")
 	bugs := filepath.Join(dir, "gobugs")
 	if err := os.Mkdir(bugs, 0o777); err != nil {
 		t.Fatal(err)
@@ -75,8 +75,8 @@ func measured(t *testing.T) string {
 		t.Fatal(err)
 	}
 	own, public := filepath.Join(dir, "own.test"), filepath.Join(dir, "gobugs.test")
-	run(t, toolkit, dstrewrite, "test", "-c", "-o", own, "./internal/schedules")
-	run(t, bugs, dstrewrite, "test", "-mod=mod", "-c", "-o", public, ".")
+	run(t, toolkit, dst, "test", "-c", "-o", own, "./internal/schedules")
+	run(t, bugs, dst, "test", "-mod=mod", "-c", "-o", public, ".")
 
 	var names []string
 	figures := map[string]*figure{}

@@ -49,7 +49,7 @@ func TestMake(t *testing.T) {
 	must(t, err)
 	checkTree(t, tc, tree)
 
-	// In an environment of dstrewrite env, the GOROOT is a tree.
+	// In an environment of dst env, the GOROOT is a tree.
 	fakeGo(t, map[string]string{"GOROOT": tree.GOROOT, "GOVERSION": "go1.26.8", "GOOS": "linux", "GOARCH": "amd64"})
 	found, err := Find("")
 	must(t, err)
