@@ -4,7 +4,6 @@
 //	ci results [-short]            summarizes the output of go test -json, and fails on unlisted skips
 //	ci rest sim|plain              prints what the short tests in simulation leave open
 //	ci typecheck [-tests] PATTERN  type-checks packages without compiling anything
-//	ci api MODULE                  prints a module's public types for apidiff
 //	ci touched [-all] <FILES       prints the tests that a change of those files calls for
 package main
 
@@ -27,7 +26,7 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
-		return errors.New("expected results, rest, typecheck, api or touched")
+		return errors.New("expected results, rest, typecheck or touched")
 	}
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
 	switch args[0] {
@@ -63,34 +62,28 @@ func run(args []string) error {
 	case "typecheck":
 		tests := flags.Bool("tests", false, "also check the tests")
 		_ = flags.Parse(args[1:]) // it exits on an error
-		_, err := typecheck(flags.Args(), *tests)
-		return err
-	case "api":
-		if len(args) != 2 {
-			return fmt.Errorf("expected api and a module's path, found %q", args)
-		}
-		return writeAPI(os.Stdout, args[1])
+		return typecheck(flags.Args(), *tests)
 	case "touched":
 		all := flags.Bool("all", false, "select every dependent package")
 		_ = flags.Parse(args[1:]) // it exits on an error
 		return printTouched(os.Stdin, *all)
 	}
-	return fmt.Errorf("expected results, rest, typecheck, api or touched, found %q", args[0])
+	return fmt.Errorf("expected results, rest, typecheck or touched, found %q", args[0])
 }
 
 // typecheck reads the dependencies from source. For another platform, that is much faster than
 // go vet, which compiles them.
-func typecheck(patterns []string, tests bool) ([]*packages.Package, error) {
+func typecheck(patterns []string, tests bool) error {
 	const mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes
 	list, err := packages.Load(&packages.Config{Mode: mode, Tests: tests}, patterns...) //dst:ignore escape,wallclock it is a tool
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if len(list) == 0 {
-		return nil, fmt.Errorf("expected packages that match %q, found none", patterns)
+		return fmt.Errorf("expected packages that match %q, found none", patterns)
 	}
 	if n := packages.PrintErrors(list); n > 0 {
-		return nil, fmt.Errorf("%d errors", n)
+		return fmt.Errorf("%d errors", n)
 	}
-	return list, nil
+	return nil
 }
