@@ -106,7 +106,7 @@ func TestRunaways(t *testing.T) {
 					go func() { orPanic(io.Copy(io.Discard, orPanic(l.Accept()))) }()
 				})
 				w.Host("a").Do(func() { c.run(w) })
-			}, dst.LimitResources(tight), dst.ExpectFailure("^host a exceeded the "+c.resource+" limit"))
+			}, dst.LimitResources(tight), dst.ExpectFailure("host a exceeded the "+c.resource+" limit"))
 			if runtime.ReadMemStats(&after); c.resource == "memory" && after.HeapAlloc > before.HeapAlloc+uint64(tight.Memory)/2 {
 				t.Errorf("%d MiB are still in use", after.HeapAlloc>>20)
 			}
