@@ -51,7 +51,7 @@ func (c *Cluster[C]) poll(nodes []*member[C], patience time.Duration, attempt fu
 			return err
 		}
 		c.simulator().Retry(err)
-		if attempts == 1 && !c.former {
+		if attempts == 1 {
 			c.w.Logf("cluster: retrying: %v", err)
 		}
 		if now >= nextRevival {

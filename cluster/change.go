@@ -65,9 +65,7 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 
 	// The wait for the node may have ended while it was down. Its restart policy applies only to
 	// later exits, so nothing else would bring it back.
-	if !c.former {
-		m.restartIfFailed()
-	}
+	m.restartIfFailed()
 }
 
 // admit boots a new node, and supervises it until it has joined and caught up.
@@ -102,7 +100,7 @@ func (c *Cluster[C]) remove(m *member[C], leave func(context.Context, C, *Node) 
 	c.current.Store(&others)
 
 	sleep(c.spec.Load.Timeout) // for the calls that have already chosen it
-	if m.Running() && !c.former {
+	if m.Running() {
 		m.supervised.Store(false)
 		m.Stop()
 	} else {
@@ -172,14 +170,11 @@ func (c *Cluster[C]) upgrade(until time.Duration) {
 	}
 	members := c.members()
 	pause := (until - c.w.Elapsed()) / time.Duration(len(members)+1)
-	c.needsVotes.Store(!c.former)
+	c.needsVotes.Store(true)
 	defer c.needsVotes.Store(false)
 	due := c.w.Elapsed()
 	for done, i := range c.w.Stream("cluster upgrade").Perm(len(members)) {
 		due += pause
-		if c.former {
-			due = c.w.Elapsed() + pause
-		}
 		sleep(max(due-c.w.Elapsed(), time.Second))
 		isLast := done == len(members)-1
 		if isLast && c.profile.unaided && c.hasAllNodes() { // its upgrade would hide that the versions do not mix
@@ -199,7 +194,7 @@ func (c *Cluster[C]) hasAllNodes() bool {
 // makeUpForLoad runs the operations on a mix of versions that has come too late for the clients.
 func (c *Cluster[C]) makeUpForLoad() {
 	late := c.w.Elapsed() - time.Duration(c.loadStart.Load()) - c.spec.Load.Until
-	if late < 0 || c.former || !c.hasAllNodes() {
+	if late < 0 || !c.hasAllNodes() {
 		return
 	}
 	c.settle("during the upgrade, ", c.members())

@@ -21,9 +21,6 @@ type Cluster[C any] struct {
 	profile profile
 	disks   diskLosses[C]
 
-	// former is set for a saved failure of version 11 or older, whose run must not gain calls or faults.
-	former bool
-
 	declared atomic.Pointer[[]*member[C]] // including former members; replaced as a whole
 	current  atomic.Pointer[[]*member[C]] // likewise
 	values   atomic.Int64                 // of Probe, so far
@@ -89,10 +86,7 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	}
 	c.current.Store(&members)
 	c.client = w.Host("client")
-	c.former = members[0].isFormer()
-	c.profile.unaided = profile.unaided && !c.former
-	c.profile.lingers = profile.lingers && !c.former
-	if profile.dense && spec.leavesTimes() && !c.former {
+	if profile.dense && spec.leavesTimes() {
 		c.spec.condense(profile.size)
 		w.Logf("cluster: a dense workload, with %d clients for %v", c.spec.Load.Clients, c.spec.Load.Until)
 	}

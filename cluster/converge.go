@@ -87,7 +87,7 @@ func (c *convergence[C, V]) catchUp(nodes []*Node) func() error {
 	c.mu.Unlock()
 	hasAllWrites := len(nodes) == len(c.Nodes()) || c.Spec().Quorum
 
-	steps := c.newRound()
+	steps := new(round)
 	values := map[string]V{}
 	var keys []string
 	if c.Healed() {

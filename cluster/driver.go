@@ -33,11 +33,10 @@ type driver[C any] struct {
 	w       *dst.World
 	client  *dst.Host
 	timeout time.Duration // of an operation
-	former  bool          // see Cluster.former
 }
 
 func (c *Cluster[C]) driver() driver[C] {
-	return driver[C]{protocol: c, w: c.w, client: c.client, timeout: c.spec.Load.Timeout, former: c.former}
+	return driver[C]{protocol: c, w: c.w, client: c.client, timeout: c.spec.Load.Timeout}
 }
 
 func (d driver[C]) longTimeout() time.Duration { return longFactor * d.timeout }

@@ -54,7 +54,7 @@ func (c *Cluster[C]) spareNodes() int {
 // packets either, every seed checks that they can replace the leader.
 func (c *Cluster[C]) checkFailover() {
 	hasStrangers := slices.ContainsFunc(c.unproven(), c.isIsolated)
-	if c.former || !c.profile.failsOver && !hasStrangers {
+	if !c.profile.failsOver && !hasStrangers {
 		return
 	}
 	random := c.w.Stream("cluster failover")

@@ -225,7 +225,7 @@ func (l *feedLoad[C]) writeAndCompact(value string) {
 
 func (l *feedLoad[C]) catchUp(nodes []*Node) func() error {
 	var awaited, revision int64
-	steps := l.newRounds(nodes)
+	steps := newRounds(nodes)
 	read := l.reader.each(nodes, func(m *Node) error { return l.readNode(m, revision, steps[m]) })
 	return func() (err error) {
 		revision, err = l.writeLate()
@@ -277,7 +277,7 @@ func (l *feedLoad[C]) readNode(m *Node, revision int64, r *round) error {
 		func() error { return l.watchNode(m, revision) },
 	}
 	hasClients := l.begun.Load() && !l.Healed()
-	if !hasClients && !l.former {
+	if !hasClients {
 		checkHistory := func() error { return l.checkHistory(m) }
 		steps = append(steps, func() error { return insist(checkHistory) })
 	}
@@ -296,9 +296,6 @@ func (l *feedLoad[C]) watchNode(m *Node, revision int64) error {
 	l.mu.Unlock()
 	if l.follow(m, oldest, revision) == nil { // a store may also discard history by itself
 		return nil
-	}
-	if l.former {
-		return l.follow(m, revision, revision)
 	}
 	return insist(func() error {
 		latest, err := l.writeLate()

@@ -84,7 +84,7 @@ func (l *gossipLoad[C]) catchUp(nodes []*Node) func() error {
 	converged := !l.Healed()
 	announced := map[string]string{}
 	views := map[string]map[string]string{}
-	reads := l.newRound()
+	reads := new(round)
 	read := func(i int) (err error) {
 		views[nodes[i].Name()], err = l.view(nodes[i])
 		return err

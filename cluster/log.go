@@ -133,7 +133,7 @@ func (l *logLoad[C]) acknowledgedEntries() []string {
 }
 
 func (l *logLoad[C]) inspect(nodes []*Node) func() error {
-	reads := l.newRound()
+	reads := new(round)
 	return func() error {
 		return reads.run(len(nodes), func(i int) error {
 			if l.machine != nil && hasRestored(l.machine, nodes[i]) { // only its next command shows where it is

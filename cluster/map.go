@@ -212,7 +212,7 @@ func (l *mapLoad[C]) catchUp(nodes []*Node) func() error {
 }
 
 func (l *mapLoad[C]) inspect(nodes []*Node) func() error {
-	gets := l.newRounds(nodes)
+	gets := newRounds(nodes)
 	return l.reader.each(nodes, func(m *Node) error { return l.readNode(m, gets[m]) })
 }
 

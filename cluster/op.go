@@ -111,7 +111,7 @@ func Getters[C any](getters ...any) Workload[C] {
 func (c *Cluster[C]) awaitReturns(getters []request[C]) {
 	d := c.driver()
 	nodes := c.Nodes()
-	calls := d.newRound()
+	calls := new(round)
 	call := func(i int) error {
 		return d.patientlyTo(nodes[i%len(nodes)]).send(func(ctx context.Context, c C) error {
 			err := getters[i/len(nodes)](ctx, c)

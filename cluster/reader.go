@@ -30,7 +30,7 @@ func (c *Cluster[C]) followerGrace() time.Duration {
 
 // each returns a function that is polled until the nodes serve read as they should.
 func (r *quorumReader[C]) each(nodes []*Node, read func(*Node) error) func() error {
-	reads := r.newRound()
+	reads := new(round)
 	var refusal error
 	serving := 0
 	readNode := func(i int) error {
@@ -72,7 +72,7 @@ func (r *quorumReader[C]) eachKey(nodes []*Node, keys []string, read func(route[
 	if !r.Healed() {
 		keys = keys[len(keys)-1:]
 	}
-	rounds := r.newRounds(nodes)
+	rounds := newRounds(nodes)
 	return r.each(nodes, func(n *Node) error {
 		return rounds[n].run(len(keys), func(i int) error { return read(r.to(n), keys[i]) })
 	})

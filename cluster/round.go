@@ -3,18 +3,15 @@ package cluster
 // A round is a series of calls that all have to succeed. It resumes at the call that has failed, since
 // on a lossy network a long series hardly ever succeeds in one go.
 type round struct {
-	startsOver bool // see Cluster.former
-	next       int
-	farthest   int
+	next     int
+	farthest int
 }
 
-func (d driver[C]) newRound() *round { return &round{startsOver: d.former} }
-
 // newRounds returns a round for each node.
-func (d driver[C]) newRounds(nodes []*Node) map[*Node]*round {
+func newRounds(nodes []*Node) map[*Node]*round {
 	rounds := map[*Node]*round{}
 	for _, m := range nodes {
-		rounds[m] = d.newRound()
+		rounds[m] = new(round)
 	}
 	return rounds
 }
@@ -33,8 +30,6 @@ func (r *round) run(n int, call func(i int) error) error {
 		switch {
 		case err == nil:
 			continue
-		case r.startsOver:
-			r.next = 0
 		case r.farthest > before:
 			return progressError{err}
 		}

@@ -89,7 +89,7 @@ func (c *Cluster[C]) settleWithout(broken []string) {
 	for _, m := range c.members() {
 		if !slices.Contains(broken, m.Name()) {
 			working = append(working, m)
-		} else if !c.former { // the error of a call to it would hide that of a working node
+		} else { // the error of a call to it would hide that of a working node
 			m.absent.Store(true)
 			defer m.absent.Store(false)
 		}

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -38,6 +37,3 @@ func (c *Cluster[C]) noteTraffic(t, limit traffic) {
 		MaxPackets: limit.packets, MaxBursts: limit.bursts,
 	})
 }
-
-// isFormer reports whether the run is of a generation without [generation.FurtherChecks].
-func (m *member[C]) isFormer() bool { return !m.simulator().Generation().Has(generation.FurtherChecks) }

@@ -35,7 +35,7 @@ func (c *Cluster[C]) writeThrough(l judge, index int) (writeSupport, error) {
 // learnWrites notes the support that all nodes of a new cluster have for each workload.
 func (c *Cluster[C]) learnWrites() {
 	for i, l := range c.judges {
-		if l.Write == nil || c.former {
+		if l.Write == nil {
 			continue
 		}
 		least := writeAccepted
@@ -55,7 +55,7 @@ func (c *Cluster[C]) checkWrites() {
 			continue
 		}
 		members := c.members()
-		writes := c.driver().newRound()
+		writes := new(round)
 		write := func(index int) error {
 			support, err := c.writeThrough(l, index)
 			if support >= l.support || members[index].Joining {

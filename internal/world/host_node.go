@@ -3,7 +3,6 @@ package world
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -90,8 +89,6 @@ func (w *World) Notice(kind *notice.Kind, detail string, args ...any) {
 	defer sched.Leave()
 	w.warn(kind.With(args...).Detailed(detail))
 }
-
-func (h *Host) Generation() generation.Generation { return h.w.request.Generation }
 
 // Healing reports whether a function of a [Fault] is running.
 func (w *World) Healing() bool {

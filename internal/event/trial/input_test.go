@@ -13,7 +13,7 @@ func TestKeyTellsRunsApart(t *testing.T) {
 	crash := point.Scenario{Steps: []point.Step{{Action: point.Action{Kind: point.Crash}}}}
 	inputs := map[string]trial.Input{
 		"plain":    {},
-		"mode":     {Mode: trial.Mode{Generation: 11}},
+		"mode":     {Mode: trial.Mode{Thorough: true}},
 		"extent":   {Extent: trial.ToFailure},
 		"watch":    {Watch: trial.Watch{Rush: 1}},
 		"plan":     {Plan: trial.WholePlan()},

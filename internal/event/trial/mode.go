@@ -4,7 +4,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -22,9 +21,6 @@ type Mode struct {
 	Avoid string `json:",omitempty"`
 
 	Focus Focus `json:",omitzero"`
-
-	// Generation is that of the saved failure or the fuzz input that the run is for.
-	Generation generation.Generation `json:",omitempty"`
 
 	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
 	// the same until its faults have ended.

@@ -106,7 +106,7 @@ func (e *Engine) configure() (err error) {
 func (e *Engine) possible() []*kind {
 	return slices.DeleteFunc(e.rows(), func(k *kind) bool {
 		drawable := k.draw != nil || k.aim != nil
-		return !drawable || !e.has(k.since) || k.needs != nil && !k.needs(e)
+		return !drawable || k.needs != nil && !k.needs(e)
 	})
 }
 

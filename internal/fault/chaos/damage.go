@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -65,6 +64,4 @@ func (e *Engine) damagedFirst(hosts []Host) []Host {
 }
 
 // isDamaged reports whether h has lasting damage.
-func (e *Engine) isDamaged(h Host) bool {
-	return e.has(generation.LastingDamage) && slices.Contains(e.damaged, h)
-}
+func (e *Engine) isDamaged(h Host) bool { return slices.Contains(e.damaged, h) }

@@ -3,7 +3,6 @@ package chaos
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -30,9 +29,6 @@ var cutOff = breakage{
 
 // breakages returns those of the selected kinds, or else a partition, which destroys nothing.
 func (e *Engine) breakages() []breakage {
-	if !e.has(generation.StrictDegrading) {
-		return breakages[:3]
-	}
 	selected := slices.DeleteFunc(slices.Clone(breakages[:]), func(b breakage) bool { return e.config.Kinds&(1<<b.bit) == 0 })
 	if len(selected) == 0 {
 		return []breakage{cutOff}
@@ -42,7 +38,7 @@ func (e *Engine) breakages() []breakage {
 
 // unready returns the targets that will count as down just after the world has healed.
 func (e *Engine) unready() []Host {
-	if e.config.Ready == nil || !e.has(generation.StrictDegrading) {
+	if e.config.Ready == nil {
 		return slices.Clone(e.emptied)
 	}
 	return slices.DeleteFunc(slices.Clone(e.targets()), func(h Host) bool {

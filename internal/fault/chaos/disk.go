@@ -5,7 +5,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -22,7 +21,7 @@ func drawDisk(d *sched.Stream) (chance float64, latency time.Duration) {
 func (f *fault) fail(s *scene, err syscall.Errno) {
 	h := f.claim(disk)
 	f.Text = fmt.Sprintf("%v's disk failed a call with %s", h, point.ErrorName(err))
-	partial := err == syscall.ENOSPC && s.Call.Straddles && f.e.has(generation.PartialWrites)
+	partial := err == syscall.ENOSPC && s.Call.Straddles
 	if partial {
 		f.Text += " after storing a part of its data"
 	}

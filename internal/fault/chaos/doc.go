@@ -6,8 +6,7 @@
 // such a list. A rerun can also take its faults from the steps of a scenario.
 //
 // [Engine.drawProfile] draws all that a seed decides once, beginning with one of the named [presets].
-// The rest of the package reads that [profile]. Times that scale with Until are in span.go, and the
-// mix of earlier generations in former.go.
+// The rest of the package reads that [profile]. Times that scale with Until are in span.go.
 //
 // To add a kind, write a draw function such as [pause] or an [aim], and add a row to the table of
 // kinds. All bits of dst.Kinds are in use, so the row shares that of a similar kind, or has a higher

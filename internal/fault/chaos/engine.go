@@ -29,8 +29,7 @@ type Engine struct {
 	had              string // the name of the profile, once its main kinds have taken effect; until then mixed
 	selection        selection
 	adapted          mixInput // of the last adaptMix
-	former           formerMix
-	woken            wakeup // the latest
+	woken            wakeup   // the latest
 	rounds           roundState
 	sequenceEnd      int64 // of the latest sequence
 	start, end       int64 // virtual time
@@ -99,7 +98,9 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	w.Probe(anyFault, onlyStalls || c.Mode.Profile == faultFree)
 	e.aiming = newAiming(e.possible())
 	e.Redraw()
-	e.watchAllLines()
+	for _, h := range w.Hosts() {
+		e.watchLines(h)
+	}
 	return e, nil
 }
 

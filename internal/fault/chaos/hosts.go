@@ -3,8 +3,6 @@ package chaos
 import (
 	"fmt"
 	"slices"
-
-	"github.com/dstkit/dst/internal/base/generation"
 )
 
 // resolve returns the hosts with the names in a field of the configuration.
@@ -43,7 +41,7 @@ func (e *Engine) isExposed(h Host) bool {
 	if h == nil {
 		return false
 	}
-	return e.IsTarget(h) || h.Managed() || e.has(generation.ExposedClients) && slices.Contains(e.clients, h)
+	return e.IsTarget(h) || h.Managed() || slices.Contains(e.clients, h)
 }
 
 // targets returns the hosts that all kinds of faults apply to.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -26,7 +25,6 @@ type kind struct {
 	counted    bool               // a sweep counts its effects apart from those of the other kinds with its bit
 	zonal      bool               // it hits whole zones
 	custom     *custom.Fault      // of the test, or nil
-	since      generation.Feature // that it belongs to, or 0
 	sequence   func(*sequence)    // adds its faults, for drawSequence
 	odds       float64            // of a kind at lines: its chance in a run that has such faults
 
@@ -108,18 +106,18 @@ var kinds = [...]kind{
 	{bit: 3, name: "lost datagrams", class: sched.ClassNetwork, aim: aimedDrop, affects: datagrams, variant: true, follows: true},
 	{bit: 4, name: "duplicated datagrams", class: sched.ClassNetwork, aim: aimedDuplicate, affects: datagrams, variant: true, follows: true},
 	{bit: reorderingBit, name: "late datagrams", class: sched.ClassNetwork, aim: aimedLateness, affects: datagrams, variant: true, follows: true},
-	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, affects: code, needs: oneMayFail, variant: true, since: generation.LineFaults},
-	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, affects: code, needs: mayStallAndEnd, variant: true, since: generation.LineFaults},
-	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, affects: code, needs: mayStallAndEnd, variant: true, since: generation.LineFaults},
-	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, affects: code, needs: mayStallAndLosePower, variant: true, since: generation.LineFaults},
-	{bit: partitionsBit, name: "shifting majorities", class: sched.ClassKill, weight: 8, draw: drawSequence, sequence: shiftMajority, needs: mayShift, affects: cuttable, variant: true, since: generation.Sequences},
-	{bit: partitionsBit, name: "relapses", class: sched.ClassKill, weight: 4, draw: drawSequence, sequence: relapse, needs: mayRelapse, affects: cuttable, variant: true, since: generation.Sequences},
-	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true, since: generation.Sequences},
-	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, since: generation.LastingDamage},
-	{bit: pausesBit, name: "slow starts", class: sched.ClassPause, odds: 1, weight: 12, aim: slowStart, affects: code, needs: oneMayFail, variant: true, since: generation.Portfolio},
+	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, affects: code, needs: oneMayFail, variant: true},
+	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, affects: code, needs: mayStallAndEnd, variant: true},
+	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, affects: code, needs: mayStallAndEnd, variant: true},
+	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, affects: code, needs: mayStallAndLosePower, variant: true},
+	{bit: partitionsBit, name: "shifting majorities", class: sched.ClassKill, weight: 8, draw: drawSequence, sequence: shiftMajority, needs: mayShift, affects: cuttable, variant: true},
+	{bit: partitionsBit, name: "relapses", class: sched.ClassKill, weight: 4, draw: drawSequence, sequence: relapse, needs: mayRelapse, affects: cuttable, variant: true},
+	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true},
+	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true},
+	{bit: pausesBit, name: "slow starts", class: sched.ClassPause, odds: 1, weight: 12, aim: slowStart, affects: code, needs: oneMayFail, variant: true},
 	{bit: lostDisksBit, name: "lost disks", class: sched.ClassKill, weight: 6, draw: loseDisk, aim: aimedDiskLoss, needs: oneMayFail, optIn: true},
-	{bit: partitionsBit, name: "zone partitions", class: sched.ClassNetwork, weight: 8, draw: partitionZone, needs: mayCutZones, affects: cuttable, variant: true, zonal: true, counted: true, since: generation.Zones},
-	{bit: powerLossesBit, name: "zone power losses", class: sched.ClassKill, weight: 8, diskWeight: 16, draw: killZone, aim: aimZoneKill(), needs: mayKillZones, variant: true, zonal: true, counted: true, since: generation.Zones},
+	{bit: partitionsBit, name: "zone partitions", class: sched.ClassNetwork, weight: 8, draw: partitionZone, needs: mayCutZones, affects: cuttable, variant: true, zonal: true, counted: true},
+	{bit: powerLossesBit, name: "zone power losses", class: sched.ClassKill, weight: 8, diskWeight: 16, draw: killZone, aim: aimZoneKill(), needs: mayKillZones, variant: true, zonal: true, counted: true},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
@@ -168,10 +166,7 @@ func join(rows []*kind) string { return strings.Join(names(rows), ", ") }
 
 func (k *kind) in(set Kinds) bool { return set&(1<<k.bit) != 0 }
 
-func (e *Engine) weightOf(k *kind, used usage) float64 {
-	if k.in(badDisks) && !e.has(generation.Portfolio) {
-		return formerDiskWeight
-	}
+func (k *kind) weightFor(used usage) float64 {
 	return max(k.weight, pick(used&diskWrites != 0, k.diskWeight, 0), pick(used&datagrams != 0, k.udpWeight, 0))
 }
 

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -19,7 +18,7 @@ var (
 	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
 		lengths := f.pauseSpan()
 		length := f.e.drawLength(d, lengths)
-		if f.e.has(generation.Portfolio) && lengths != briefPauses {
+		if lengths != briefPauses {
 			length = f.prolong(length)
 		}
 		f.pause(length)
@@ -136,12 +135,6 @@ func (e *Engine) watchLines(h Host) {
 	scripted := e.plansStep(func(s point.Step) bool { return s.Op == point.Run })
 	if (drawn || scripted) && !e.stopped && e.IsTarget(h) {
 		h.WatchLines(scripted)
-	}
-}
-
-func (e *Engine) watchAllLines() {
-	for _, h := range e.world.Hosts() {
-		e.watchLines(h)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -62,5 +61,5 @@ func (e *Engine) mayDamage(h Host) bool {
 	n := len(e.units(e.targets()))
 	most := max(1, min(e.maxDown(n), (n-1)/2))
 	harmed := slices.Concat(e.damaged, e.emptied)
-	return !e.has(generation.LastingDamage) || slices.Contains(harmed, h) || len(e.units(append(harmed, h))) <= most
+	return slices.Contains(harmed, h) || len(e.units(append(harmed, h))) <= most
 }

@@ -42,11 +42,11 @@ func (e *Engine) drawMix(candidates []*kind, used usage) (s selection, m pace) {
 	}
 	rank := map[*kind]float64{}
 	for _, k := range candidates {
-		rank[k] = d.Exp() / e.weightOf(k, used) // the lowest n are a weighted sample
+		rank[k] = d.Exp() / k.weightFor(used) // the lowest n are a weighted sample
 	}
 	slices.SortStableFunc(candidates, func(a, b *kind) int { return cmp.Compare(rank[a], rank[b]) })
 	for _, k := range candidates[:min(n, len(candidates))] {
-		s.add(k, math.Exp2(4*d.Float64()-2)*math.Sqrt(e.weightOf(k, used)))
+		s.add(k, math.Exp2(4*d.Float64()-2)*math.Sqrt(k.weightFor(used)))
 	}
 	m.interval = between(d, max(e.length(faultIntervals.shortest), time.Millisecond), max(e.length(faultIntervals.longest), time.Millisecond))
 	m.long = min(between(d, m.interval/8, m.interval*4), e.length(longestFault))
@@ -84,7 +84,7 @@ func (e *Engine) selectKinds(candidates []*kind, used usage) selection {
 			}
 		case e.favors(k):
 			optIn = append(optIn, k)
-		case len(sides) < p.sides && !k.variant && e.weightOf(k, used) < commonWeight:
+		case len(sides) < p.sides && !k.variant && k.weightFor(used) < commonWeight:
 			sides = append(sides, k)
 		}
 	}

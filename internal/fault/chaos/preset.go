@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/sched"
 )
@@ -13,9 +12,8 @@ import (
 // themselves, so all presets that a test can have get the same share of its seeds.
 type preset struct {
 	name  string
-	finds string             // the kind of bug that it is for
-	needs string             // what a test must have for it
-	since generation.Feature // that it belongs to, or 0
+	finds string // the kind of bug that it is for
+	needs string // what a test must have for it
 
 	main     func(*kind) bool   // selects the kinds that it concentrates on, or is nil
 	requires func(*Engine) bool // a precondition besides a possible main kind, or nil
@@ -33,7 +31,6 @@ const (
 	mixed      = "mixed"      // also stands in for a preset until the workload uses what that affects
 	onlyPauses = "pauses"
 	inSequence = "sequences"
-	atLines    = "lines"
 	noPower    = "crashes"
 	onlyPower  = "power-losses"
 	recovery   = "recovery"
@@ -58,7 +55,7 @@ var presets = []preset{
 		main:  func(k *kind) bool { return k.class == sched.ClassConnection },
 	},
 	{
-		name: atLines, finds: "races between a goroutine and a pause, shutdown or crash",
+		name: "lines", finds: "races between a goroutine and a pause, shutdown or crash",
 		needs: "a Go program that may go down, and either Pauses, or Stalls with Restarts, Crashes or PowerLosses",
 		main:  (*kind).atAnyLine, sparesStartup: true,
 	},
@@ -167,7 +164,7 @@ func (e *Engine) drawPreset() *preset {
 	}
 	var deck []*preset
 	for i, p := range presets {
-		if e.has(p.since) && p.name != faultFree {
+		if p.name != faultFree {
 			deck = append(deck, &presets[i])
 		}
 	}

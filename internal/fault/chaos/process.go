@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -195,7 +194,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 	// the main way to lose acknowledged data.
 	odds := d.N(6)
 	isolates := odds == 0 || odds == 1 && !writesDisk(hosts[0])
-	mayPartition := f.e.config.Kinds&(1<<partitionsBit) != 0 || !f.e.has(generation.StrictIsolation)
+	mayPartition := f.e.config.Kinds&(1<<partitionsBit) != 0
 	if isolates && mayPartition && len(peers) > 0 {
 		f.aimAtMessages(points[1:]) // a message would cut the partition short
 		for _, peer := range peers {

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -36,11 +35,11 @@ const (
 // other. Some limit the possible kinds, though, so their order matters.
 func (e *Engine) drawProfile() {
 	c, p := &e.config, &e.profile
-	p.preset = pick(e.has(generation.Portfolio), e.drawPreset, e.drawFormerPreset)()
-	if e.has(generation.Profiles) && c.Kinds&crashes != 0 && p.name != onlyPower {
+	p.preset = e.drawPreset()
+	if c.Kinds&crashes != 0 && p.name != onlyPower {
 		p.sparesPower = c.Kinds&powerLosses == 0 || p.name == noPower || e.draws("no power losses", 0).N(4) == 0
 	}
-	if d := e.draws("rounds", 0); e.has(generation.Profiles) && c.repeats == nil && d.N(8) > 0 {
+	if d := e.draws("rounds", 0); c.repeats == nil && d.N(8) > 0 {
 		p.rounds = rounds{length: e.drawLength(d, roundLengths), limit: 0.3 + 0.3*d.Float64()}
 	}
 	_, p.pace = e.drawMix(timed(e.possible()), everything)
@@ -64,11 +63,11 @@ func (e *Engine) drawProfile() {
 		e.drawLockStalls()
 	}
 	e.drawLeanings()
-	p.extras = map[*kind]float64{}
-	pick(e.has(generation.Portfolio), e.drawExtras, e.drawFormerExtras)()
+	e.drawExtras()
 }
 
 func (e *Engine) drawExtras() {
+	e.profile.extras = map[*kind]float64{}
 	for _, k := range e.possible() {
 		if k.draw == nil {
 			e.drawExtra(k)
@@ -121,7 +120,7 @@ func (e *Engine) drawLockStalls() {
 	for _, k := range e.possible() {
 		if k.class == sched.ClassNetwork || k.class == sched.ClassConnection || k.class == sched.ClassClock || k.bit == askedBit {
 			harmless |= 1 << k.bit
-		} else if e.has(generation.Portfolio) && e.profile.isMain(k) {
+		} else if e.profile.isMain(k) {
 			needsOthers = true
 		}
 	}
@@ -132,7 +131,7 @@ func (e *Engine) drawLockStalls() {
 	needsOthers = needsOthers || e.config.Degraded || e.plansStep(ends)
 	losesDisks := e.config.LostDisks && e.profile.favorsOptIn
 	mayGiveUp := harmless != 0 && !needsOthers && !losesDisks
-	odds := pick(e.has(generation.Portfolio) && e.profile.main != nil, 2, 4)
+	odds := pick(e.profile.main != nil, 2, 4)
 	if !on && mayGiveUp && e.draws("lock stalls", 0).N(odds) == 0 {
 		on, e.config.Kinds = true, e.config.Kinds&(harmless|1<<stallsBit)
 	}

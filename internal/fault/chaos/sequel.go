@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -13,7 +12,7 @@ import (
 
 // drawSequel may inject another fault, as a random one ends. A plan can omit it like any other.
 func (e *Engine) drawSequel(ended *fault) {
-	if !e.has(generation.Sequels) || e.stopped || ended.key == point.StepSubject {
+	if e.stopped || ended.key == point.StepSubject {
 		return
 	}
 	d := e.draws(string(ended.key)+" sequel", ended.index)

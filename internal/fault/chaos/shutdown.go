@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -43,7 +42,7 @@ func (f *fault) restart(downtime time.Duration) (begin func()) {
 // mayCutShutdown reports whether a kill is for one host, which changes a file as it shuts down.
 // Many programs save their state then, and the host already counts as down.
 func (e *Engine) mayCutShutdown(hosts []Host, op point.Op) bool {
-	if !e.has(generation.CutShutdowns) || op&point.Changes == 0 {
+	if op&point.Changes == 0 {
 		return false
 	}
 	return len(hosts) == 1 && e.stopping[hosts[0]] != nil

@@ -3,7 +3,6 @@ package chaos
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/simfs"
 )
@@ -36,10 +35,8 @@ func (e *Engine) usage() (used usage) {
 		begun := e.activityOf(h).done[0]
 		add(diskAccess, usesDisk(h) || begun&(point.Read|point.Write|point.Sync) != 0)
 		add(diskWrites, writesDisk(h) || begun&(point.Write|point.Sync) != 0)
-		if e.has(generation.Portfolio) {
-			add(diskAccess|diskWrites, begun&point.Create != 0)
-			add(code, begun&point.Run != 0)
-		}
+		add(diskAccess|diskWrites, begun&point.Create != 0)
+		add(code, begun&point.Run != 0)
 	}
 	hosts := e.world.Hosts()
 	add(dns, e.net.Named())
@@ -93,7 +90,7 @@ func (e *Engine) adaptMix() {
 	if len(candidates) == 0 || e.profile.blind {
 		candidates, used = slices.Clone(possible), everything
 	}
-	selected := pick(e.has(generation.Portfolio), e.selectKinds, e.selectFormerly)(candidates, used)
+	selected := e.selectKinds(candidates, used)
 	if len(selected.kinds) > 0 && !slices.Equal(selected.kinds, e.selection.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}

@@ -3,7 +3,6 @@ package chaos
 import (
 	"cmp"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -32,14 +31,11 @@ const maxCallers = 64
 // for each caller.
 func (e *Engine) targetsOf(s *site, v *track.Visit) *targets {
 	both := &s.targets
-	if v.Op&point.Changes != 0 && e.has(generation.CallerTargets) {
+	if v.Op&point.Changes != 0 {
 		caller := e.points.Caller()
-		if caller != 0 {
-			e.noteStore(s.host.Host)
-		}
 		// Few appends reach the end of a page, and a disk error does lasting damage only to those. So
 		// they count as another caller.
-		allocates := v.Op == point.Write && !v.Call.Fits && e.has(generation.Allocations)
+		allocates := v.Op == point.Write && !v.Call.Fits
 		if !v.After && (allocates || v.Call.Straddles || v.Call.FillsPage) {
 			caller++
 		}

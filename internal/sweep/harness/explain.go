@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
@@ -136,7 +135,7 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
 	if !d.Minimized {
 		rep.Debug = dg.commandsOf(r.input).Debug
-	} else if base.Generation.Has(generation.Numbers) { // notes are about one run, except that of doubtFormerNumbers
+	} else { // notes are about one run
 		rep.Notes = slices.Concat(d.Outcome.Notes, rep.Notes[len(r.out.Notes):])
 	}
 	dg.reporter.noteEarlierFailure(r, rep, d.Outcome)

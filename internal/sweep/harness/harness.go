@@ -13,7 +13,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/appeal"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
@@ -112,7 +111,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	h.reporter = &reporter{session: se, console: h.console}
 	h.regressions = &regressions{
 		session: se, console: h.console, runner: h.runner,
-		cases: map[*report.Report]*saved.Failure{}, searched: map[searchRun]event.Failure{},
+		cases: map[*report.Report]*saved.Failure{}, searches: newSearchLog(),
 	}
 	h.diagnoser = &diagnoser{session: se, console: h.console, runner: h.runner, reporter: h.reporter, regressions: h.regressions}
 	return h

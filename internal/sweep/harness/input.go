@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -16,16 +15,15 @@ import (
 // An input determines a run: a seed, possibly with a saved plan or the bytes of a fuzzing engine.
 type input struct {
 	report.Run
-	file       *saved.Failure
-	variation  int          // of the file's scenario, from 1; 0 for the saved run
-	searched   bool         // the seed is from a search for the file's failure
-	thorough   bool         // see trial.Mode.Thorough
-	again      bool         // it has run before, and has written its files
-	aimed      *trial.Input // has the plan and the scenario of that search, if it was at the file's points
-	focus      trial.Focus
-	bytes      []byte
-	start      time.Duration         // see trial.Hooks.Vary
-	generation generation.Generation // that a fuzz input needs
+	file      *saved.Failure
+	variation int          // of the file's scenario, from 1; 0 for the saved run
+	searched  bool         // the seed is from a search for the file's failure
+	thorough  bool         // see trial.Mode.Thorough
+	again     bool         // it has run before, and has written its files
+	aimed     *trial.Input // has the plan and the scenario of that search, if it was at the file's points
+	focus     trial.Focus
+	bytes     []byte
+	start     time.Duration // see trial.Hooks.Vary
 }
 
 // inputOf returns the input for the saved run of a file.
@@ -47,7 +45,6 @@ func (se *session) request(in input) trial.Input {
 	if in.file == nil {
 		mode := se.opts.Mode
 		mode.Start = in.start
-		mode.Generation = in.generation
 		mode.Focus = in.focus
 		return trial.Input{Mode: mode, Bytes: in.bytes}
 	}
@@ -55,10 +52,6 @@ func (se *session) request(in input) trial.Input {
 	if in.file.Version == 1 { // has no schedule
 		req.Mode = se.opts.Mode
 		req.Profile = in.file.Profile
-	}
-	req.Generation = generation.Current
-	if in.Seed == in.file.Seed {
-		req.Generation = in.file.Generation
 	}
 	req.Thorough = in.thorough
 	req.Focus = in.focus
@@ -75,9 +68,9 @@ func (se *session) request(in input) trial.Input {
 
 // replacesFile reports whether a run may take the place of the saved failure in whose search it was found,
 // perhaps under another name. A file that still applies stays, since the run may have another bug with
-// its symptom. Under -dst.verify, the user has tried to fix the file's bug.
+// its symptom. Under -dst.verify, the user has tried to fix the file's bug. An old run never applies.
 func (se *session) replacesFile(in input) bool {
-	return in.searched && (in.aimed == nil || se.set.Verify)
+	return in.searched && (in.aimed == nil || se.set.Verify || in.file.OldRun)
 }
 
 // commandsOf returns the commands that run an input.

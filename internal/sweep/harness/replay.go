@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -20,6 +19,9 @@ import (
 
 // searchTime bounds the searches for a test's saved failures together, except under -dst.verify.
 const searchTime = 2 * time.Minute
+
+// oldRunDoubt is why the pass of a file from an earlier simulator does not show that its bug is gone.
+const oldRunDoubt = "it is from an older version of dst, whose seeds gave other runs"
 
 // adviceFor says what to do with a saved failure that a search has not found.
 func adviceFor(f *saved.Failure) string {
@@ -46,9 +48,7 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 		r.result.Run = report.SeedOf(r.out, true)
 		return conclude(r, report.Applied, "")
 	}
-	// An unrelated known failure says nothing about the saved one.
-	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return f.Describes(&k) })
-	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
+	if f.Suspect != nil || r.decides() {
 		return conclude(r, report.Applied, "")
 	}
 	// The run may have grown since it was saved, so that its seed now leaves out the check that failed.
@@ -75,12 +75,18 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 		}
 		return conclude(r, report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
 	}
+	if f.OldRun {
+		doubt = oldRunDoubt
+	}
 	if doubt == "" {
 		return conclude(r, report.Applied, "")
 	}
 	note := fmt.Sprintf("%s is out of date: %s", f.Path, doubt)
 	rg.console.say(t, text.OneLine(fmt.Sprintf("searching up to %s for the failure of %s, whose saved run no longer applies", text.Count(f.SearchSeeds(), "seed"), f.Path)))
-	seed, found, extent := rg.search(f)
+	seedOfSearch := func(i uint64) input { // the file's own seed comes first
+		return input{Run: report.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true, thorough: true}
+	}
+	seed, found, extent := rg.search(f.SearchSeeds(), seedOfSearch, f.Describes)
 	if !found {
 		return conclude(r, report.Lost, note+". "+extent)
 	}
@@ -92,6 +98,16 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
+}
+
+// decides reports whether the saved run of a file needs no search to follow it.
+func (r *run) decides() bool {
+	o := r.out
+	if o.Failed() || slices.ContainsFunc(o.Failures, func(f event.Failure) bool { return r.file.Describes(&f) }) {
+		return true
+	}
+	// An unrelated known failure says nothing about the saved one, unless it has ended that very run.
+	return !r.file.OldRun && (o.Skipped || o.CutShort())
 }
 
 // needsAvoided reports whether the run of a saved failure fails only with a fault that the test avoids.
@@ -151,18 +167,6 @@ func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit inpu
 	return hit, found
 }
 
-// doubtFormerNumbers adds a note to a run that fails only with the random numbers of earlier releases.
-func (rn *runner) doubtFormerNumbers(r *run) {
-	req := rn.request(r.input)
-	if req.Generation.Has(generation.Numbers) || !r.out.Failed() || r.out.Runaway {
-		return
-	}
-	req.Generation = generation.Generation(generation.Numbers)
-	if !rn.rerun(r.Seed, req).Failed() {
-		r.out.Notes = append(r.out.Notes, "this run needs the random numbers of the older dst that saved it, which repeated too often; if its failure is a collision of random values, remove the file")
-	}
-}
-
 // variations returns how many variations of a scenario to run. Expensive runs get fewer.
 func variations(o *trial.Outcome) int {
 	const few, many, steps = 4, 48, 4_000_000
@@ -208,20 +212,28 @@ type searchRun struct {
 	mode trial.Mode
 }
 
-// search runs seeds until one has the failure that f describes. It settles for another failure if
+// A searchLog holds the runs that the searches of a test share.
+type searchLog struct {
+	failures map[searchRun]event.Failure // of each run, if any
+	took     time.Duration
+}
+
+func newSearchLog() *searchLog { return &searchLog{failures: map[searchRun]event.Failure{}} }
+
+// search runs the inputs from 0 to total until one has a wanted failure. It settles for another failure if
 // there is none, and then, as without any, says how far it got.
 //
 //dst:ignore wallclock outside of worlds
-func (rg *regressions) search(f *saved.Failure) (seed uint64, found bool, extent string) {
-	total, ran := f.SearchSeeds(), uint64(0)
+func (rg *regressions) search(total uint64, nth func(uint64) input, wanted func(*event.Failure) bool) (seed uint64, found bool, extent string) {
+	var ran uint64
 	reserve := rg.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
-		in := input{Run: report.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true, thorough: true} // the file's own seed comes first
+		in := nth(i)
 		req := rg.request(in)
 		key := searchRun{in.Seed, req.Mode}
-		failure, known := rg.searched[key]
+		failure, known := rg.searches.failures[key]
 		if !known {
-			if rg.searching > searchTime && !rg.set.Verify || rg.timeLeft() < reserve {
+			if rg.searches.took > searchTime && !rg.set.Verify || rg.timeLeft() < reserve {
 				break
 			}
 			start := time.Now()
@@ -229,9 +241,10 @@ func (rg *regressions) search(f *saved.Failure) (seed uint64, found bool, extent
 				failure = o.Failures[0]
 				failure.Detail = "" // it may be large
 			}
-			rg.searched[key], rg.searching = failure, rg.searching+time.Since(start)
+			rg.searches.failures[key] = failure
+			rg.searches.took += time.Since(start)
 		}
-		if ran = i; failure.Message != "" && f.Describes(&failure) {
+		if ran = i; failure.Message != "" && wanted(&failure) {
 			return key.seed, true, ""
 		} else if failure.Message != "" && !found {
 			seed, found = key.seed, true

@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/diagnose"
@@ -25,12 +24,11 @@ import (
 // A regressions value holds a test's saved failures. It pursues the old ones, and writes new ones.
 type regressions struct {
 	*session
-	console   *console
-	runner    *runner
-	saved     []*saved.Failure                  // by earlier sweeps
-	cases     map[*report.Report]*saved.Failure // the regression cases of reports
-	searched  map[searchRun]event.Failure       // the failure of each run, if any
-	searching time.Duration                     // spent on those runs
+	console  *console
+	runner   *runner
+	saved    []*saved.Failure                  // by earlier sweeps
+	cases    map[*report.Report]*saved.Failure // the regression cases of reports
+	searches *searchLog
 }
 
 // loadSaved reads the test's saved failures.
@@ -160,6 +158,7 @@ func (rg *regressions) refine(r *run, rep *report.Report, d *diagnose.Result, f 
 	if rg.set.Shrink != setting.Unset { // files under version control are refined only on request
 		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
 	}
+	better = better || f.OldRun // or else its pass after the fix would prove nothing
 	if better && !f.Shared {
 		f.Rate.Improve(rg.rate(rep))
 		if err := rg.write(f, r, rep, d); err != nil {

@@ -96,7 +96,6 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	if in.file != nil {
 		r = h.regressions.pursue(t, r)
 	}
-	h.runner.doubtFormerNumbers(r)
 	isSecondRun := remote != nil && r.result.CutOff == ""
 	if isSecondRun {
 		adoptRaces(r, remote)

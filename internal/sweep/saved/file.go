@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/calls"
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -46,23 +45,14 @@ import (
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
 // lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors,
 // version 8 faults of datagrams, and version 9 "real" lines. Version 11 adds steps at lines, stalls
-// and damaged files, and version 12 quirks, a selected profile and avoided faults. From 9 to 12, the
-// version is also the [generation.Generation] of the run. Version 13 adds "draw" lines to plans, and a
-// line "generation" for one before 12. Version 14 adds the line "listed calls", and a "call" line for each
-// call of a generated workload. Version 15 adds the line "failure", with the kind, function, subject, file,
-// line and text of a [cause.Symptom]. A file without one is written as the oldest version from 4 on that can
-// hold it. Any line may be or end with a comment.
+// and damaged files, and version 12 quirks, a selected profile and avoided faults. Version 13 adds "draw"
+// lines to plans. Version 14 adds the line "listed calls", and a "call" line for each call of a generated
+// workload. Version 15 adds the line "failure", with the kind, function, subject, file, line and text of a
+// [cause.Symptom]. From version 13 on, a line such as "generation 11" marks a run that is as old as that
+// version; it is read, but never written. Any line may be or end with a comment.
 const (
 	version         = 15
-	callsVersion    = 14
-	inputsVersion   = 13
-	quirksVersion   = 12
-	realVersion     = 9
-	datagramVersion = 8
-	sqlVersion      = 7
-	stepsVersion    = 6
-	binaryVersion   = 5
-	plainVersion    = 4
+	firstCurrentRun = 12 // the first version whose runs today's simulator repeats
 	headerLine      = "dst saved failure %d"
 	rateLine        = "# under %d of %d seeds"
 	failureLine     = "failure %s %q %q %q %d %q"
@@ -90,6 +80,7 @@ type Failure struct {
 	Shared     bool // other tests may use its directory, so it must not be changed
 	Seed       uint64
 	Version    int
+	OldRun     bool // an earlier simulator made its run, so its seed and decisions now give another
 	Rate       Rate
 	Symptom    cause.Symptom      // zero before version 15
 	trial.Mode                    // that the run was made to use
@@ -231,10 +222,8 @@ func (s *Failure) parse(content string) error {
 			if scenario.Chaos, kept = n-1, whole; err != nil || n < 1 {
 				return fmt.Errorf(`line %d: expected the number of a call such as "chaos 2", found %q`, i+1, line)
 			}
-		case scans(fmt.Sscanf(line, generationLine, &s.Generation)):
-			if s.Generation < realVersion || s.Generation >= quirksVersion {
-				return fmt.Errorf("line %d: expected a generation from %d to %d, found %q", i+1, realVersion, quirksVersion-1, line)
-			}
+		case scans(fmt.Sscanf(line, generationLine, new(uint))):
+			s.OldRun = true
 		case line == scriptLine:
 			script = cmp.Or(script, new(calls.Script))
 			kept = whole
@@ -265,9 +254,7 @@ func (s *Failure) parse(content string) error {
 	case !hasPlan || !strings.HasSuffix(strings.TrimRight(content, " \t"), "\n"):
 		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
 	}
-	if s.Version < quirksVersion {
-		s.Generation = generation.Generation(max(s.Version, realVersion)) //nolint:gosec // it is below version
-	}
+	s.OldRun = s.OldRun || s.Version < firstCurrentRun
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
 	s.Plan = trial.WithScript(*s.Plan, script).Taking(s.Scenario)
 	return err
@@ -278,35 +265,6 @@ func scans(_ int, err error) bool { return err == nil }
 
 func comment(line string) string { return "# " + text.OneLine(line) + "\n" }
 
-func (s *Failure) currentVersion() int {
-	has := func(selects func(point.Kind) bool) bool {
-		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
-	}
-	switch {
-	case s.Symptom.Kind != "":
-		return version
-	case trial.ScriptOf(s.Plan) != nil:
-		return callsVersion
-	case len(trial.InputsOf(s.Plan)) > 0:
-		return inputsVersion
-	case s.Generation == generation.Current:
-		return quirksVersion
-	case s.Generation.Has(generation.Numbers):
-		return int(s.Generation)
-	case len(s.Binaries.Only(installed.Layout...)) > 0:
-		return realVersion
-	case has(point.Kind.OnDatagram):
-		return datagramVersion
-	case has(func(k point.Kind) bool { return k == point.Reject }):
-		return sqlVersion
-	case s.Scenario != nil:
-		return stepsVersion
-	case len(s.Binaries) > 0:
-		return binaryVersion
-	}
-	return plainVersion
-}
-
 // Write stores the failure in the current format.
 func (s *Failure) Write() error { return artifact.WriteString(s.Path, 0o644, s.text()) }
 
@@ -315,14 +273,11 @@ func (s *Failure) Case() *report.Case { return &report.Case{Path: s.Path, Text: 
 
 func (s *Failure) text() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, headerLine+"\n", s.currentVersion())
+	fmt.Fprintf(&b, headerLine+"\n", version)
 	if s.Rate.measured() {
 		fmt.Fprintf(&b, rateLine+"\n", s.Rate.Failed, s.Rate.Ran)
 	}
 	b.WriteString(s.body)
-	if s.currentVersion() > quirksVersion && s.Generation != generation.Current {
-		fmt.Fprintf(&b, generationLine+"\n", s.Generation)
-	}
 	if s.Schedule != "" {
 		b.WriteString(schedulePrefix + s.Schedule + "\n")
 	}
@@ -363,9 +318,11 @@ func (s *Failure) Set(plan *trial.Plan, scenario *point.Scenario, mode trial.Mod
 	}
 	c := cause.Of(f).Essence()
 	s.Plan, s.Scenario, s.Mode, s.Symptom = plan, scenario, mode, c
+	s.Version = version
+	s.OldRun = false
 	s.body = comment(cause.Summary(f.Message))
 	s.body += fmt.Sprintf(failureLine+"\n", c.Kind, c.Function, c.Subject, c.Place.File, c.Place.Line, c.Text)
-	if s.Version = s.currentVersion(); scenario != nil {
+	if scenario != nil {
 		for _, step := range scenario.Steps {
 			s.body += step.String() + "\n"
 		}

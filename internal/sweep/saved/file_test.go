@@ -1,6 +1,7 @@
 package saved
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -8,14 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/event"
 )
 
 func TestCommentsOnAnyLine(t *testing.T) {
 	const message, note = "a write was lost", `# see "the ticket`
 	lines := []string{
-		"dst saved failure 6", "# under 12 of 500 seeds", "# " + message,
+		fmt.Sprintf(headerLine, version), "# under 12 of 500 seeds", "# " + message,
 		`before kv writes "/a  # b" do power-loss on kv for 390ms as "power losses"`,
 		"chaos 2", "all latency", "schedule pos", "stalls 50ms", `binary 5f1c2a9e0b7d4c33 "c#"`, "end", "",
 	}
@@ -53,20 +53,21 @@ func TestCommentsOnAnyLine(t *testing.T) {
 	}
 }
 
-func TestVersionSelectsGeneration(t *testing.T) {
-	for header, want := range map[string]generation.Generation{
-		"dst saved failure 4\n": 9, "dst saved failure 10\n": 10, "dst saved failure 11\n": 11, "dst saved failure 12\n": generation.Current,
+func TestOldRuns(t *testing.T) {
+	for head, want := range map[string]bool{
+		"":                                      true,
+		"dst saved failure 11\n":                true,
+		"dst saved failure 12\n":                false,
+		"dst saved failure 14\ngeneration 11\n": true,
+		"dst saved failure 15\n":                false,
 	} {
-		path := filepath.Join(t.TempDir(), "1")
-		if err := os.WriteFile(path, []byte(header+"# a write was lost\nall latency\nend\n"), 0o600); err != nil {
-			t.Fatal(err)
+		f := Inline(1, head+"# a write was lost\nall latency\nend\n")
+		if f.Err != nil || f.OldRun != want {
+			t.Errorf("%q: got %+v, want OldRun %v", head, f, want)
 		}
-		f := read(path, 1)
-		if f.Err != nil || f.Generation != want {
-			t.Errorf("%q: got %+v, want generation %d", header, f, want)
-		}
-		if got := f.currentVersion(); got != f.Version {
-			t.Errorf("%q would be written as version %d", header, got)
+		written := Inline(1, f.text())
+		if written.Err != nil || written.Version != version || written.OldRun {
+			t.Errorf("%q is written as %+v, want a current run of version %d", head, written, version)
 		}
 	}
 }

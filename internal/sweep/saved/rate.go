@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/generation"
 	"github.com/dstkit/dst/internal/sweep"
 )
 
@@ -42,7 +41,7 @@ func (r Rate) seedsToVerify() uint64 {
 // dilution returns how much rarer the failure may be in new seeds than when it was saved. Earlier
 // releases gave most of their seeds to a few kinds of faults.
 func (s *Failure) dilution() uint64 {
-	if !s.Generation.Has(generation.Portfolio) {
+	if s.OldRun {
 		return 4
 	}
 	return 1

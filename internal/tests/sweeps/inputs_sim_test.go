@@ -190,7 +190,6 @@ func TestEditedInputs(t *testing.T) {
 	for line, want := range map[string]string{
 		" gives 1000 of 1000":               "expected a choice below 1000, found 1000",
 		" gives many of 1000":               `expected "draw KEY gives N of N"`,
-		" gives 500 of 1000\ngeneration 12": "expected a generation from 9 to 11",
 		" gives 500 of 1000\ngeneration 11": "500 bytes",
 	} {
 		p := releasedProject(t, "large input", "v13")
