@@ -39,19 +39,24 @@ func init() {
 	}
 }
 
-func TestReleasedFailuresKeepTheirRuns(t *testing.T) {
-	replayReleased(t, "testdata/v11", slices.Sorted(maps.Keys(released))...)
-	replayReleased(t, "testdata/v12", "map", "log")
+func TestOldFailuresFindTheirBugs(t *testing.T) {
+	for name := range released {
+		replayReleased(t, "testdata/v11", name).HasNot(t, "another failure", "did not find", "ran out of time")
+	}
 }
 
-func replayReleased(t *testing.T, fixtures string, names ...string) {
+func TestReleasedFailuresKeepTheirRuns(t *testing.T) {
+	for _, name := range []string{"map", "log"} {
+		replayReleased(t, "testdata/v12", name).HasNot(t, "out of date", "the saved run passes")
+	}
+}
+
+func replayReleased(t *testing.T, fixtures, name string) child.Result {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(fixtures)); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range names {
-		child.RunIn(t, dir, "released", nil, "-test.run=TestChild/"+name, "-dst.seeds=kept", "-dst.shrink=0").
-			Has(t, "--- FAIL: TestChild/"+name+"/kept=", released[name].want).HasNot(t, "out of date", "the saved run passes")
-	}
+	return child.RunIn(t, dir, "released", nil, "-test.run=TestChild/"+name, "-dst.seeds=kept", "-dst.shrink=0").
+		Has(t, "--- FAIL: TestChild/"+name+"/kept=", released[name].want)
 }

@@ -68,8 +68,8 @@ func TestSavedFailureFormats(t *testing.T) {
 		text := p.read(saved14)
 		for _, text := range []string{text, edited(text)} {
 			p.write(saved14, text)
-			p.run().Has(t, "--- FAIL: TestChild/kept=14", "the datagram is lost")
 			p.run("FIXED=1", "-dst.verify").Passes(t).Says(t, verified)
+			p.run().Has(t, "--- FAIL: TestChild/kept=14", "the datagram is lost")
 		}
 		for _, cut := range []string{"", firstLines(text, 2), text[:len(text)-6]} {
 			p.write(saved14, cut)
@@ -81,11 +81,12 @@ func TestSavedFailureFormats(t *testing.T) {
 	oldProject(t, "lose-names").run().Has(t, "--- FAIL: TestChild/写入/kept=14").HasNot(t, "remove the file")
 }
 
-func TestOlderScheduleShowsNoFix(t *testing.T) {
+func TestSavedScheduleShowsNoFix(t *testing.T) {
 	p := releasedProject(t, "lose", "v3")
+	p.write(saved14, strings.Replace(p.read(saved14), "dst saved failure 3", "dst saved failure 12", 1))
 	p.run("FIXED=1").Passes(t).HasNot(t, "out of date")
 	p.write(saved14, strings.Replace(p.read(saved14), "\nend\n", "\ndeviate 1 2 0 until 0 0 0 case 0\nend\n", 1))
-	p.run("FIXED=1").Passes(t).Says(t, "out of date", "an order of goroutines", "A search of 992 seeds did not find")
+	p.run("FIXED=1").Passes(t).Says(t, "out of date", "an order of goroutines", "A search of 248 seeds did not find")
 }
 
 func TestDamagedStalls(t *testing.T) {

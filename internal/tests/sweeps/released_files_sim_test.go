@@ -22,8 +22,8 @@ const onlyLose = "-test.run=TestChild/lose"
 // A saved failure is of use only if its replay still finds the bug, for the same reason.
 func TestReleasedFailuresFindTheirBugs(t *testing.T) {
 	p := releasedProject(t, "released", "v5")
-	p.run(onlyLose, "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/lose/kept=14", "the datagram is lost")
 	p.run(onlyLose, "-dst.verify", "FIXED=1").Passes(t).Says(t, "296 fresh seeds")
+	p.run(onlyLose, "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/lose/kept=14", "the datagram is lost")
 	p.run("-test.run=TestChild/chaos", "-dst.seeds=kept").
 		Has(t, "--- FAIL: TestChild/chaos/kept=4", "an acknowledged key is lost", "It fails because a power loss on host store")
 }
@@ -58,6 +58,9 @@ func TestReleasedFailuresOfChecks(t *testing.T) {
 				r.HasNot(t, "out of date")
 			}
 			if c.scenario && c.child == "released-checks" {
+				// As a current file, the scenario shows the fix without a search.
+				file := "testdata/dst/TestChild+" + c.test + "/" + c.seed
+				p.write(file, strings.Replace(p.read(file), "dst saved failure 6", "dst saved failure 15", 1))
 				p.run("-test.run="+name, "-dst.seeds=kept", "FIXED=1").Passes(t).HasNot(t, "out of date")
 			}
 		})

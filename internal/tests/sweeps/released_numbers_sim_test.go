@@ -6,6 +6,8 @@ import (
 	cryptorand "crypto/rand"
 	"maps"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -58,17 +60,26 @@ func FuzzUnlucky(f *testing.F) {
 	dst.Fuzz(f, failIf(func(*dst.World) bool { return rand.IntN(50) == 7 }), dst.Seeds(1))
 }
 
-const formerNumbers = "needs the random numbers of the older dst"
+// oldRun is in the note about a file whose run an earlier simulator has made.
+const oldRun = "is out of date: it is from an older version of dst"
 
-func TestReleasedFailuresKeepTheirNumbers(t *testing.T) {
+func TestSearchRenewsOldFailures(t *testing.T) {
 	for name := range unluckyDraws {
-		releasedProject(t, "released-numbers", "numbers-b6fa01df").run("-test.run=TestChild/"+name, "-dst.seeds=kept").
-			Has(t, "--- FAIL: TestChild/"+name+"/kept=", "an unlucky draw", formerNumbers).HasNot(t, "out of date")
+		p := releasedProject(t, "released-numbers", "numbers-b6fa01df")
+		args := []string{"-test.run=TestChild/" + name, "-dst.seeds=kept"}
+		p.run(args...).Has(t, "--- FAIL: TestChild/"+name+"/kept=", "an unlucky draw", oldRun, "it is now saved as")
+		p.run(args...).Has(t, "--- FAIL: TestChild/"+name+"/kept=", "an unlucky draw").HasNot(t, "out of date")
 	}
 }
 
-func TestReleasedFuzzInputKeepsItsNumbers(t *testing.T) {
-	releasedProject(t, "released-numbers", "numbers-b6fa01df").run("-test.run=FuzzUnlucky").Has(t, "an unlucky draw", formerNumbers)
+func TestSearchRenewsOldFuzzInput(t *testing.T) {
+	const corpus, old = "testdata/fuzz/FuzzUnlucky/", "1af8c80ff848edcb"
+	p := releasedProject(t, "released-numbers", "numbers-b6fa01df")
+	p.run("-test.run=FuzzUnlucky").Has(t, "--- FAIL: FuzzUnlucky/"+old, "an unlucky draw", oldRun, "saved it as "+corpus)
+	if err := os.Remove(filepath.Join(p.dir, corpus, old)); err != nil {
+		t.Fatal(err)
+	}
+	p.run("-test.run=FuzzUnlucky").Has(t, "an unlucky draw").HasNot(t, "out of date")
 }
 
 func TestNewFailureKeepsItsNumbers(t *testing.T) {
@@ -77,5 +88,5 @@ func TestNewFailureKeepsItsNumbers(t *testing.T) {
 		return child.RunIn(t, dir, "released-numbers", []string{"DST_SHRINK=10s"}, "-test.run=TestChild/math", "-dst.workers=0", seeds)
 	}
 	run("-dst.seeds=6000").Has(t, "an unlucky draw")
-	run("-dst.seeds=kept").Has(t, "--- FAIL: TestChild/math/kept=").HasNot(t, formerNumbers, "out of date")
+	run("-dst.seeds=kept").Has(t, "--- FAIL: TestChild/math/kept=").HasNot(t, "out of date")
 }

@@ -17,10 +17,10 @@ func TestReleasedStepsFindTheirBugs(t *testing.T) {
 		t.Run(c.test, func(t *testing.T) {
 			p := releasedProject(t, "released-steps", "v7-v8")
 			name := "TestChild/" + c.test + "/kept=" + c.seed
-			p.run("-test.run="+name, "-dst.seeds=kept", "-test.v", "FIXED=1").
-				Passes(t).Says(t, "--- PASS: "+name).HasNot(t, "out of date")
 			p.run("-test.run="+name, "-dst.seeds=kept").
 				Has(t, "--- FAIL: "+name, c.failure, c.cause).HasNot(t, "out of date")
+			p.run("-test.run="+name, "-dst.seeds=kept", "-test.v", "FIXED=1").
+				Passes(t).Says(t, "--- PASS: "+name).HasNot(t, "out of date")
 		})
 	}
 }

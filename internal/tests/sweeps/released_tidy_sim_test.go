@@ -39,8 +39,8 @@ func init() {
 
 func FuzzTidy(f *testing.F) { dst.Fuzz(f, failIf(listsInOrder), dst.Seeds(1)) }
 
-func TestReleasedFilesKeepTheTidyMachine(t *testing.T) {
+func TestReleasedFilesWithoutQuirks(t *testing.T) {
 	p := releasedProject(t, "released-tidy", "tidy-00a2c0d4")
-	p.run("-dst.seeds=kept").Has(t, "--- FAIL: TestChild/v10/kept=", "--- FAIL: TestChild/v11/kept=", "an unlucky draw").HasNot(t, "out of date")
+	p.run("-dst.seeds=kept").Has(t, "--- FAIL: TestChild/v10/kept=", "--- FAIL: TestChild/v11/kept=", "an unlucky draw")
 	p.run("-test.run=FuzzTidy").Has(t, "an unlucky draw")
 }
