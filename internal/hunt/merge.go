@@ -1,13 +1,13 @@
 package hunt
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
-	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -55,7 +55,7 @@ func Merge(files []*results.File) (*Merged, error) {
 
 func decodeShard(output []byte) (*shard, error) {
 	s := new(shard)
-	if _, err := limit.Report.Unmarshal(output, &s.Report); err != nil {
+	if err := json.Unmarshal(output, &s.Report); err != nil {
 		return nil, err
 	}
 	if s.Version > reportVersion {

@@ -38,7 +38,7 @@ func ReadOverview(path string) (*report.Overview, error) {
 	var s stored
 	data, err = text.Normalize(data)
 	if err == nil {
-		_, err = limit.Report.Unmarshal(data, &s)
+		err = json.Unmarshal(data, &s)
 	}
 	lacksRow := func(t *report.Outcome) bool { return t == nil || slices.Contains(t.Rows, nil) }
 	switch {

@@ -155,13 +155,7 @@ func (r *reader) addLine(line []byte, number uint64) error {
 	if !mayBeEntry || huntStart.Match(line) {
 		return nil
 	}
-	memory, err := limit.ResultsLine.Unmarshal(line[max(start, 0):], &e)
-	if memory > limit.ResultsLine {
-		return err
-	}
-	const usualGrowth = 4 // the arrays of a real line need less than this multiple of its length
-	excess := max(memory-usualGrowth*size, 0)
-	r.detail += 2 * excess // slices leave garbage as they grow
+	err := json.Unmarshal(line[max(start, 0):], &e)
 	truncated := err != nil && start >= 0
 	malformed := err == nil && e.Package != "" && !isWellFormed(&e)
 	switch {

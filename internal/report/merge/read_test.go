@@ -43,33 +43,6 @@ func TestOversizedInput(t *testing.T) {
 	}
 }
 
-func TestLongArrays(t *testing.T) {
-	const head = `{"version":1,"package":"p","test":"T",`
-	list := func(element string, n int) string { return "[" + strings.Repeat(element+",", n-1) + element + "]" }
-	isRefused := func(err error) bool { return err != nil && strings.Contains(err.Error(), "too large") }
-	for name, content := range map[string]string{
-		"objects":    head + `"report":{"failures":` + list("{}", 300_000) + "}}\n",
-		"wrong type": head + `"report":{"message":"\"[","Failures": ` + list("0", 300_000) + "}}\n",
-	} {
-		if _, err := Read([]string{writeText(t, content)}); !isRefused(err) {
-			t.Errorf("%s: got %v, want an error about the size", name, err)
-		}
-	}
-	lines := strings.Repeat(head+`"report":{"failures":`+list("{}", 100_000)+"}}\n", 10)
-	if _, err := Read([]string{writeText(t, lines)}); !isRefused(err) {
-		t.Errorf("many lines: got %v, want an error about the size", err)
-	}
-	if _, err := ReadOverview(writeText(t, `{"reportVersion":1,"tests":`+list("{}", 200_000)+"}")); !isRefused(err) {
-		t.Errorf("report: got %v, want an error about the size", err)
-	}
-
-	message := strings.Repeat(`\"failures\":[,`, 300_000)
-	manySeeds := head + `"report":{"seeds":` + list("7", 1_000_000) + `,"failures":[{"message":"` + message + `"}]}}`
-	if _, err := Read([]string{writeText(t, manySeeds)}); err != nil {
-		t.Errorf("many seeds and a long message: %v", err)
-	}
-}
-
 // A shard of release 6924ad32 records only that dst test has failed.
 func TestReleasedFailureOfCommand(t *testing.T) {
 	const line = `{"version":1,"package":"...","test":"./...","shard":1,"outside":{"message":"go test has failed"},"exited":true}`
