@@ -13,13 +13,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/dotenv"
 	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/seam"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/textfile/dotenv"
 )
 
 const initHelp = `Init boots the program in the simulator, with the arguments after --, and observes which ports it

@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/merge"
 	"github.com/dstkit/dst/internal/report/page"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 const pointsHelp = `Each file holds the results of dst test -dst.points -dst.json=FILE, usually those of one shard.
@@ -37,7 +38,7 @@ func runPoints(args []string, stdout, stderr io.Writer) error {
 	case fs.NArg() == 0 || slices.ContainsFunc(fs.Args(), func(arg string) bool { return strings.HasPrefix(arg, "-") }):
 		return gocmd.UsageError("points: expected flags, and then the files that dst test -dst.points -dst.json=FILE wrote")
 	}
-	results, err := merge.Read(fs.Args())
+	results, err := merge.ReadDecoded(fs.Args(), textfile.NewReader)
 	if err != nil {
 		return fmt.Errorf("points: %w", err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/merge"
 	"github.com/dstkit/dst/internal/report/sarif"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 var reportHelp = `Each file holds the results of dst test -dst.json=FILE or of dst hunt -json, usually those of one
@@ -101,7 +102,7 @@ func sameFile(a, b string) bool {
 
 // run merges the results, and writes and prints the reports.
 func (c *reportCommand) run(stdout io.Writer) (*report.Overview, error) {
-	results, err := merge.Read(c.files)
+	results, err := merge.ReadDecoded(c.files, textfile.NewReader)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 // A baseline is a file of known findings, with an [entry] on each line. A comment starts with #, on a
@@ -75,7 +76,7 @@ func readBaseline(path string, create bool) (*baseline, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("cannot read the baseline, which -accept writes: %w", err)
 	}
-	if data, err = text.Normalize(data); err != nil {
+	if data, err = textfile.Normalize(data); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	b := &baseline{path: path}

@@ -12,8 +12,8 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/secret"
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 // A baseline is a file of known findings, one per line. Lines that start with # are comments.
@@ -65,7 +65,7 @@ func readBaseline(path string, create bool) (*baseline, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the baseline, which -accept writes: %w", err)
 	}
-	if data, err = text.Normalize(data); err != nil {
+	if data, err = textfile.Normalize(data); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	b := &baseline{path: path}

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/dotenv"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/service/discover"
+	"github.com/dstkit/dst/internal/textfile/dotenv"
 )
 
 // mostClues bounds the unusual ports, host names and variables of a test that are worth a guess each.

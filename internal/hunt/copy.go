@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/service"
 )
@@ -49,7 +49,7 @@ func userFile(dir, name string) string {
 	return name
 }
 
-var exampleWord = regexp.MustCompile(`[._-](` + strings.Join(dotenv.ExampleWords, "|") + `)($|\.)`)
+var exampleWord = regexp.MustCompile(`[._-](` + strings.Join(secret.ExampleWords, "|") + `)($|\.)`)
 
 // missingFiles returns a copy for each example in some directories whose original does not exist, as
 // in a fresh clone. The paths are relative to base.
@@ -58,7 +58,7 @@ func missingFiles(base string, dirs ...string) (list []Copy) {
 		entries, _ := os.ReadDir(dir) // it need not exist
 		for _, e := range entries {
 			name := exampleWord.ReplaceAllString(e.Name(), "$2")
-			if name == "env" || slices.Contains(dotenv.ExampleWords, strings.TrimSuffix(name, ".env")) {
+			if name == "env" || slices.Contains(secret.ExampleWords, strings.TrimSuffix(name, ".env")) {
 				name = ".env"
 			}
 			if original := filepath.Join(dir, name); e.Type().IsRegular() && filepath.Ext(name) != ".go" && !gocmd.Exists(original) {

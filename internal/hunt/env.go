@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/dotenv"
 	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/textfile/dotenv"
 )
 
 // maxFileEnv bounds the bytes of the variables from files. The request of a test binary holds them,

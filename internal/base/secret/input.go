@@ -1,23 +1,28 @@
 package secret
 
 import (
+	"cmp"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/dotenv"
 	"github.com/dstkit/dst/internal/base/text"
 )
 
 // settingsExtensions leave out source code, in which "token = next()" is no secret.
 var settingsExtensions = strings.Fields(".cfg .cnf .conf .config .hcl .ini .json .key .pem .properties .toml .txt .yaml .yml")
 
+// ExampleWords mark a file as a public example of another, as in config.example.yaml. The most usual
+// come first.
+var ExampleWords = []string{"example", "sample", "dist", "template", "tmpl", "tpl", "default", "defaults"}
+
 // holdsSettings reports whether a file may have a program's own settings. Examples are public.
 func holdsSettings(name string, size int64) bool {
 	const maxSize = 64 << 10
 	extension := filepath.Ext(name)
-	if size > maxSize || slices.Contains(dotenv.ExampleWords, strings.TrimPrefix(extension, ".")) {
+	if size > maxSize || slices.Contains(ExampleWords, strings.TrimPrefix(extension, ".")) {
 		return false
 	}
 	lacksExtension := extension == "" || extension == name
@@ -43,9 +48,7 @@ func (in input) variables() (list []string) {
 	case in.kind == argument && (!strings.Contains(in.value, " ") || namesCredential(variableName(in.name))):
 		return asVariable(in.name, in.value)
 	case in.kind == file && isDotenv(in.name):
-		data, _ := text.Normalize([]byte(in.value))
-		list, _ = dotenv.Parse(in.name, string(data)) // the valid lines remain
-		return list
+		return assignments(in.value)
 	}
 	content := strings.TrimSpace(in.value)
 	isPrivateKey := strings.HasPrefix(content, "-----BEGIN") && strings.Contains(content, "PRIVATE KEY-----")
@@ -58,6 +61,31 @@ func (in input) variables() (list []string) {
 		name, value := match[1], match[2]+match[3]+match[4]
 		if namesCredential(variableName(name)) || password.MatchString(value) {
 			list = append(list, asVariable(name, value)...)
+		}
+	}
+	return list
+}
+
+// assignment matches a name and its value in a file of variables.
+var assignment = regexp.MustCompile(`(?m)^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[:=][ \t]*` +
+	`(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|(.*?)[ \t]*(?:[ \t]#.*)?$)`)
+
+// assignments returns the values that a program may take from a file of variables. The program has its
+// own parser, so each value counts as written, without its escapes, and with its references replaced.
+func assignments(content string) (list []string) {
+	unescaper := strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t", `\\`, `\`, `\"`, `"`, `\'`, `'`, `\$`, "$", "$$", "$")
+	earlier := map[string]string{}
+	resolve := func(reference string) string {
+		name, fallback, _ := strings.Cut(reference, "-")
+		return cmp.Or(earlier[strings.TrimSuffix(name, ":")], fallback)
+	}
+	data, _ := text.Normalize([]byte(content)) // programs do not read UTF-16 either
+	for _, match := range assignment.FindAllStringSubmatch(string(data), -1) {
+		name, written := match[1], match[2]+match[3]+match[4]
+		plain := unescaper.Replace(written)
+		earlier[name] = os.Expand(plain, resolve)
+		for _, value := range slices.Compact([]string{written, plain, earlier[name]}) {
+			list = append(list, name+"="+value)
 		}
 	}
 	return list

@@ -107,6 +107,10 @@ func TestInputs(t *testing.T) {
 		text, want string
 	}{
 		{input{file, ".env", "PORT=8080\nexport COLOR='m4d3upv4lu3'"}, "8080 m4d3upv4lu3", "8080 [redacted:COLOR]"},
+		{input{file, ".env", "\ufeffPASSWORD=in vented # note\r\n"}, "in vented # note", "[redacted:PASSWORD] # note"},
+		{input{file, ".env", `PASSWORD="made\"up\nin vented"`}, `made"up, in vented`, "[redacted:PASSWORD], [redacted:PASSWORD]"},
+		{input{file, ".env", "A=made\nPASSWORD=${A}-${B:-up}"}, "made-up", "[redacted:PASSWORD]"},
+		{input{file, ".env", "PASSWORD='made$up'\n# TOKEN=invented"}, "made$up invented", "[redacted:PASSWORD] invented"},
 		{input{file, "app.yaml", "id: n0ts3cr3tid\nkey: user-0001\napiKey: m4d3upv4lu3"}, "n0ts3cr3tid user-0001 m4d3upv4lu3", "n0ts3cr3tid user-0001 [redacted:API_KEY]"},
 		{input{file, "app.json", `{"db":{"url":"postgres://a:made-up@db","password":"in vented"}}`}, "made-up, in vented", "[redacted:URL], [redacted:PASSWORD]"},
 		{input{file, "db_password", "made-up\n"}, "made-up", "[redacted:DB_PASSWORD]"},

@@ -4,13 +4,11 @@ package text
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -20,21 +18,12 @@ func Normalize(data []byte) ([]byte, error) {
 	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), err
 }
 
-// Decode returns the contents of a text file as UTF-8 without a byte order mark. It decodes UTF-16
-// that starts with a byte order mark. In a file that has no LF, it replaces each CR by one.
+// Decode returns the contents of a UTF-8 file without a byte order mark. In a file that has no LF, it
+// replaces each CR by one; in other files, a lone CR is data. Only the commands read UTF-16, with
+// package textfile.
 func Decode(data []byte) ([]byte, error) {
-	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if len(data) < 2 || order.Uint16(data) != '\ufeff' {
-			continue
-		}
-		if len(data)%2 != 0 {
-			return nil, errors.New("expected text, found UTF-16 that ends in the middle of a character")
-		}
-		units := make([]uint16, len(data)/2)
-		for i := range units {
-			units[i] = order.Uint16(data[2*i:])
-		}
-		data = []byte(string(utf16.Decode(units)))
+	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) {
+		return nil, errors.New("expected UTF-8, found UTF-16; save the file as UTF-8")
 	}
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
 	if !bytes.Contains(data, []byte("\n")) {

@@ -4,20 +4,20 @@ import "testing"
 
 func TestNormalize(t *testing.T) {
 	for in, want := range map[string]string{
-		"":                             "",
-		"a\nb":                         "a\nb",
-		"\ufeffa\r\nb\r\n":             "a\nb\n",
-		"a\rb\r":                       "a\nb\n",
-		"50%\r100%\n":                  "50%\r100%\n",
-		"\xff\xfe\xe9\x00\r\x00\n\x00": "é\n",
-		"\xfe\xff\x00\xe9\x00\n":       "é\n",
+		"":                 "",
+		"a\nb":             "a\nb",
+		"\ufeffa\r\nb\r\n": "a\nb\n",
+		"a\rb\r":           "a\nb\n",
+		"50%\r100%\n":      "50%\r100%\n",
 	} {
 		if got, err := Normalize([]byte(in)); string(got) != want || err != nil {
 			t.Errorf("Normalize(%q) = %q, %v, want %q", in, got, err, want)
 		}
 	}
-	if got, err := Normalize([]byte("\xff\xfea")); err == nil {
-		t.Errorf("truncated UTF-16 was read as %q", got)
+	for _, wide := range []string{"\xff\xfea\x00", "\xfe\xff\x00a"} {
+		if got, err := Normalize([]byte(wide)); err == nil {
+			t.Errorf("UTF-16 was read as %q", got)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -49,15 +50,20 @@ type vote struct {
 	code report.Code
 }
 
-// Read reads files of results, or logs that contain results.
+// Read reads files of results, or logs that contain results. They must be in UTF-8.
 func Read(paths []string) (*Results, error) {
+	return ReadDecoded(paths, func(r io.Reader) io.Reader { return r })
+}
+
+// ReadDecoded is like [Read], but decode converts each file to UTF-8.
+func ReadDecoded(paths []string, decode func(io.Reader) io.Reader) (*Results, error) {
 	all := &Results{
 		attempts: map[report.TestID][]*attempt{}, exited: map[string]bool{},
 		codes: map[string]report.Code{}, votes: map[vote]int{}, texts: map[string]string{},
 		failedCommands: map[source]bool{},
 	}
 	for _, path := range paths {
-		if err := all.readFile(path); err != nil {
+		if err := all.readFile(path, decode); err != nil {
 			return nil, err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"regexp"
 	"slices"
@@ -42,7 +43,7 @@ type reader struct {
 	head []byte // what precedes its content
 }
 
-func (all *Results) readFile(path string) error {
+func (all *Results) readFile(path string, decode func(io.Reader) io.Reader) error {
 	f, err := limit.Results.Open(path)
 	if err != nil {
 		return err
@@ -50,7 +51,7 @@ func (all *Results) readFile(path string) error {
 	defer func() { _ = f.Close() }() // it is only read
 	r := &reader{Results: all, File: &File{Path: path}, current: map[source]*attempt{}, killed: map[source]report.Remark{}}
 	all.Files = append(all.Files, r.File)
-	lines := bufio.NewScanner(text.Decoded(limit.Results.Reader(f)))
+	lines := bufio.NewScanner(decode(limit.Results.Reader(f)))
 	lines.Buffer(make([]byte, 64<<10), int(limit.ResultsLine))
 	lines.Split(scanLine)
 	for number := uint64(1); lines.Scan(); number++ {
@@ -138,6 +139,12 @@ func (r *reader) conclude() {
 }
 
 func (r *reader) addLine(line []byte, number uint64) error {
+	if number == 1 { // it has the byte order mark
+		var err error
+		if line, err = text.Decode(line); err != nil {
+			return err
+		}
+	}
 	if r.addRoutine(line) {
 		return nil
 	}

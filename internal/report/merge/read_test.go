@@ -5,6 +5,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 func writeText(t *testing.T, content string) string {
@@ -21,6 +25,7 @@ func TestLineEnds(t *testing.T) {
 	path := writeText(t, content)
 	want := strings.ReplaceAll(overview(t, path).Text(), path, "") // it has the numbers of the damaged lines
 	for name, variant := range map[string]string{
+		"BOM":   "\ufeff" + content,
 		"CR":    strings.ReplaceAll(content, "\n", "\r"),
 		"CRLF":  strings.ReplaceAll(content, "\n", "\r\n"),
 		"mixed": strings.Replace(content, "\n", "\r", 9),
@@ -29,6 +34,24 @@ func TestLineEnds(t *testing.T) {
 		if got := strings.ReplaceAll(overview(t, path).Text(), path, ""); got != want {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, want)
 		}
+	}
+}
+
+func TestUTF16NeedsDecoding(t *testing.T) {
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(readText(t, releasedShards[0]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	paths := []string{writeText(t, wide)}
+	if _, err := Read(paths); err == nil || !strings.Contains(err.Error(), "found UTF-16") {
+		t.Errorf("got %v, want an error about the encoding", err)
+	}
+	results, err := ReadDecoded(paths, textfile.NewReader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if file := results.Files[0]; file.Entries == 0 || len(file.Damaged) > 0 {
+		t.Errorf("got %d entries and the damaged lines %v", file.Entries, file.Damaged)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/requests/capture"
 	"github.com/dstkit/dst/internal/requests/wire"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 // MaxSize is the size of the largest archive in bytes. A conversion holds all of it in memory.
@@ -61,7 +62,7 @@ func Parse(data []byte) (exchanges []capture.Exchange, warnings []string, err er
 	if len(data) > MaxSize {
 		return nil, nil, fmt.Errorf("expected at most %d MiB, found more; record a shorter session", MaxSize>>20)
 	}
-	if data, err = text.Decode(data); err != nil {
+	if data, err = textfile.Decode(data); err != nil {
 		return nil, nil, err
 	}
 	var a archive

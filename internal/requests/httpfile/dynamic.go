@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/dotenv"
 	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/textfile/dotenv"
 )
 
 // epoch is the time at which a simulation starts.

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 // environments has the variables of each environment, by its name.
@@ -43,7 +43,7 @@ func readJSON(path string, v any) error {
 		return nil
 	}
 	if err == nil {
-		data, err = text.Normalize(data)
+		data, err = textfile.Normalize(data)
 	}
 	if err == nil {
 		plain := trailingComma.ReplaceAllString(withoutComments(string(data)), "$1$2")

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 const (
@@ -72,7 +73,7 @@ func Parse(path string, data []byte) (*File, error) {
 	if len(data) > MaxSize {
 		return nil, fmt.Errorf("%s:1: %w", path, errTooLarge)
 	}
-	data, err := text.Normalize(data)
+	data, err := textfile.Normalize(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s:1: %w", path, err)
 	}

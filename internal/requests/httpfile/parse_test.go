@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -41,11 +40,7 @@ body
 		},
 	}
 	windows := "\ufeff" + strings.ReplaceAll(source, "\n", "\r\n")
-	var wide []byte
-	for _, unit := range utf16.Encode([]rune(windows)) {
-		wide = append(wide, byte(unit), byte(unit>>8))
-	}
-	for _, source := range []string{source, windows, string(wide)} {
+	for _, source := range []string{source, windows} {
 		f := parse(t, source)
 		if diff := cmp.Diff(want, f, cmpopts.IgnoreUnexported(File{}, Request{})); diff != "" {
 			t.Error(diff)

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/requests/wire"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 var (
@@ -212,7 +212,7 @@ func (b *binder) include(name string, variables bool) string {
 	if !variables {
 		return string(data)
 	}
-	data, err := text.Decode(data)
+	data, err := textfile.Decode(data)
 	if err != nil {
 		b.fail(fmt.Errorf("%s: %w", name, err))
 	}

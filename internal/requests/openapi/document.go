@@ -14,7 +14,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/textfile"
 )
 
 // A library holds the files of a specification, and the values that their references name.
@@ -38,7 +38,7 @@ func (l *library) read(path string) (json.RawMessage, error) {
 	}
 	data, err := os.ReadFile(path)
 	if err == nil {
-		data, err = text.Decode(data)
+		data, err = textfile.Decode(data)
 	}
 	if err != nil {
 		return nil, err

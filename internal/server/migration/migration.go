@@ -114,10 +114,10 @@ func (r *reader) text(name string) (string, error) {
 		return "", fmt.Errorf("reading Migrations: %w", err)
 	}
 	if data, err = text.Decode(data); err == nil && bytes.Contains(data, []byte{0}) {
-		err = errors.New("expected text, found a NUL byte")
+		err = errors.New("expected text, found a NUL byte; save the file as UTF-8")
 	}
 	if err != nil {
-		return "", fmt.Errorf("cannot apply the migration %s: %w; save the file as UTF-8", name, err)
+		return "", fmt.Errorf("cannot apply the migration %s: %w", name, err)
 	}
 	return string(data), nil
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-	"unicode/utf16"
 )
 
 type files = map[string]string
@@ -83,19 +82,11 @@ var directories = []struct {
 }
 
 func TestRead(t *testing.T) {
-	utf16LE := func(text string) string {
-		var b []byte
-		for _, u := range utf16.Encode([]rune("\ufeff" + text)) {
-			b = append(b, byte(u), byte(u>>8))
-		}
-		return string(b)
-	}
 	for form, save := range map[string]func(string) string{
 		"as typed": func(text string) string { return text },
 		"BOM":      func(text string) string { return "\ufeff" + text },
 		"CRLF":     strings.NewReplacer("\n", "\r\n").Replace,
 		"CR":       strings.NewReplacer("\n", "\r").Replace,
-		"UTF-16":   utf16LE,
 	} {
 		for _, c := range directories {
 			dir := files{}
@@ -106,6 +97,13 @@ func TestRead(t *testing.T) {
 				t.Errorf("%s, %s:\n got %s, %v\nwant %s", c.name, form, got, err, c.want)
 			}
 		}
+	}
+}
+
+func TestUTF16IsRefused(t *testing.T) {
+	const want = "1.sql: expected UTF-8, found UTF-16; save the file as UTF-8"
+	if got, err := plan(files{"1.sql": "\xff\xfea\x00"}, PostgreSQL); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %s, %v, want an error with %q", got, err, want)
 	}
 }
 

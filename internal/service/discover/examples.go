@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -11,8 +12,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/compose-spec/compose-go/v2/template"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/textfile/dotenv"
 )
 
 // examples are the files in which a project shows how to start its service.
@@ -30,7 +35,7 @@ var (
 	otherConfig = regexp.MustCompile(`prod|compose|nginx|prometheus|grafana`)
 
 	// variantWords tell one version of a configuration file from the others. The best come first.
-	variantWords = slices.Concat(dotenv.ExampleWords, []string{"dev", "development", "local", "docker", "test"})
+	variantWords = slices.Concat(secret.ExampleWords, []string{"dev", "development", "local", "docker", "test"})
 )
 
 // findExamples looks in the directories of a main package and of its module.
@@ -67,33 +72,35 @@ func (s *Survey) findExamples() {
 	s.examples.configs = findConfigs(s.service.ModuleDir, s.service.Dir)
 }
 
-// readCompose returns the variables of a compose file that the service may read. The entries of an
-// environment section, in both of their forms, are in the syntax of package dotenv.
-func (s *Survey) readCompose(file string) []string {
-	data, _ := os.ReadFile(file) // it is optional
-	var entries []string
-	section := -1 // the indentation of "environment:", while in it
-	for line := range strings.Lines(string(data)) {
-		entry, indent := strings.TrimSpace(line), len(line)-len(strings.TrimLeft(line, " "))
-		item, isItem := strings.CutPrefix(entry, "- ")
-		switch {
-		case entry == "" || entry[0] == '#':
-		case strings.HasPrefix(entry, "environment:"):
-			section = indent
-		case section < 0, indent < section, indent == section && !isItem:
-			section = -1
-		case strings.IndexAny(item, `"'`) == 0:
-			entries = append(entries, strings.Trim(item, item[:1]))
-		default:
-			entries = append(entries, item)
+// readCompose returns the variables of a compose file that the service may read, sorted by name.
+func (s *Survey) readCompose(file string) (env []string) {
+	var project struct {
+		Services map[string]struct{ Environment yaml.Node }
+	}
+	data, _ := os.ReadFile(file)       // it is optional
+	_ = yaml.Unmarshal(data, &project) // its valid parts are worth a try
+	values := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(project.Services)) {
+		// The section is a mapping or a list, so one of these calls fails.
+		section := project.Services[name].Environment
+		var mapping map[string]string
+		var list []string
+		_ = section.Decode(&mapping)
+		_ = section.Decode(&list)
+		maps.Copy(values, mapping)
+		for _, entry := range list {
+			name, value, _ := strings.Cut(entry, "=")
+			values[name] = value
 		}
 	}
-	env, _ := dotenv.Parse(file, strings.Join(entries, "\n")) // the valid lines are worth a try
-	env = slices.DeleteFunc(env, func(setting string) bool {
-		name, value, _ := strings.Cut(setting, "=")
-		return value == "" || !s.mayRead(name)
-	})
-	return append([]string(nil), env...)
+	unset := func(string) (string, bool) { return "", false }
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		value, err := template.SubstituteWithOptions(values[name], unset, template.WithoutLogging)
+		if err == nil && value != "" && s.mayRead(name) {
+			env = append(env, name+"="+value)
+		}
+	}
+	return env
 }
 
 // readDockerfile records the arguments with which the last stage of an image starts its program.

@@ -147,6 +147,11 @@ func TestStart(t *testing.T) {
 			program: func(p *process) string {
 				return unless(p.getenv("AAA")+p.getenv("BBB")+p.getenv("CCC") == "12", "bad")
 			}},
+		{name: "compose file with anchors and flow style", source: `"AAA", "BBB", "CCC"`, want: "serves compose.yml",
+			files: files{"compose.yml": "x-env: &env {AAA: 1}\nservices:\n a: {image: a}\n b:\n  environment: {<<: *env, CCC: }\n c:\n  environment: ['BBB=2 # two']\n"},
+			program: func(p *process) string {
+				return unless(p.getenv("AAA")+p.getenv("BBB")+p.getenv("CCC") == "12 # two", "bad")
+			}},
 		{name: ".env without an example", program: func(p *process) string { return unless(p.open("/.env"), "no file") }, want: "serves /.env"},
 
 		{name: "variables, one by one, before a usage text", want: "serves APP_KEY=" + key + " APP_TTL=60", program: func(p *process) string {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/dstkit/dst/internal/base/calls"
 	"github.com/dstkit/dst/internal/base/limit"
@@ -124,6 +125,9 @@ type reader struct {
 }
 
 func (r *reader) read(line string) error {
+	if !utf8.ValidString(line) {
+		return errors.New("expected UTF-8, found another encoding; save the file as UTF-8")
+	}
 	if code := withoutComment(line); code != line && !strings.HasPrefix(line, "after") {
 		r.comments = append(r.comments, line[len(code):])
 		line = strings.TrimSpace(code)

@@ -31,8 +31,10 @@ func TestRead(t *testing.T) {
 		{"A=1\nB=$A-${A}x\nC=\"$B\"\nA=$A$A", "A=11|B=1-1x|C=1-1x"},
 		{"E=\nA=${E:-a}${E-b}${U-c}${E:+d}${E+e}${U+f}${E?g}", "E=|A=ace"},
 		{"A=1\nB=${U:-${V:-<$A>}}!", "A=1|B=<1>!"},
-		{`A=\$B $$B $ $1 $(date) pa$word$`, "A=$B $B $ $1 $(date) pa$word$"},
-		{"SHELL_ONLY\nexport SHELL_ONLY # note\nA=$SHELL_ONLY${SHELL_ONLY}", "A="},
+		{`A="\$B $$B $ $1 $(date) pa\$word$"`, "A=$B $B $ $1 $(date) pa$word$"},
+		{"a=1\nB=$a${b}${b:-2}", "a=1|B=12"},
+		{"A=v\t# it's\nB=\t# note\nC=\"v\t# text\"\nD=<$B>", "A=v|B=|C=v\t# text|D=<>"},
+		{"SHELL_ONLY\nA=$SHELL_ONLY${SHELL_ONLY}\nexport SHELL_ONLY", "A="},
 		{"\ufeffA=1\r\nB=\"x\r\ny\"\r\n", "A=1|B=x\ny"},
 		{"\xff\xfeA\x00=\x00\xe9\x00\r\x00\n\x00", "A=é"},
 	} {
@@ -45,22 +47,23 @@ func TestRead(t *testing.T) {
 func TestErrors(t *testing.T) {
 	for _, c := range []struct{ content, want string }{
 		{"A=1\n\nthe hunter2", "vars:3: expected NAME=value"},
-		{"=hunter2", "vars:1: expected NAME=value"},
-		{"A=1\nB=\"hunter2\nC=3", `vars:2: in the value of B: expected a closing "`},
-		{"A='x\ny'hunter2", "vars:1: in the value of A: expected the end of line 2"},
+		{"=hunter2", "vars: expected one NAME=value on each line"},
+		{"A=1\nB=\"hunter2\nC=3", "vars: expected a closing quote"},
+		{"A='x\ny' B=hunter2", "vars: expected one NAME=value on each line"},
 		{"A=${hunter2", "expected ${NAME}"},
 		{"A=${B:-hunter2", "expected ${NAME}"},
 		{"A=${B:?hunter2}", "expected an earlier line to set B"},
 		{"A\x00=\x00", "found a NUL byte"},
-		{"A=hunter2\n" + strings.Repeat("A=$A$A\n", 60), "vars:16: in the value of A: expected at most 128 KiB"},
-		{strings.Repeat("#", maxFile+1), "expected at most 1 MiB"},
+		{`A=my\$hunter2`, `vars:1: expected quotes around a value with \$`},
+		{"A=1\nB=my$hunter2", "vars:2: expected a variable of the file after $"},
+		{strings.Repeat("#", int(maxFile)+1), "expected at most 1MiB"},
 	} {
 		if _, err := read(t, c.content); err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%.40q: got %v; want %q, and no value", c.content, err, c.want)
 		}
 	}
-	if env, err := read(t, "A=1\nnot valid\nB=2"); err == nil || !slices.Equal(env, []string{"A=1", "B=2"}) {
-		t.Errorf("got %q, %v; want the valid lines and an error", env, err)
+	if env, err := read(t, "A=1\nnot valid\nB=2"); err == nil || !slices.Equal(env, []string{"A=1"}) {
+		t.Errorf("got %q, %v; want the earlier lines and an error", env, err)
 	}
 }
 

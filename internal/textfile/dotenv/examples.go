@@ -6,11 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-)
 
-// ExampleWords mark a file as an example of another, as in config.example.yaml. The most usual come
-// first.
-var ExampleWords = []string{"example", "sample", "dist", "template", "tmpl", "tpl", "default", "defaults"}
+	"github.com/dstkit/dst/internal/base/secret"
+)
 
 // Examples returns the paths of the example files of variables in some directories, such as
 // .env.example. They are in the order of the directories, and in each the best comes first. A
@@ -38,13 +36,13 @@ func rank(name string) int {
 	if !slices.ContainsFunc(words, isEnv) {
 		return -1
 	}
-	if last := words[len(words)-1]; isEnv(last) || slices.Contains(ExampleWords, last) { // unlike env_example.go
-		if i := slices.IndexFunc(ExampleWords, func(word string) bool { return slices.Contains(words, word) }); i >= 0 {
+	if last := words[len(words)-1]; isEnv(last) || slices.Contains(secret.ExampleWords, last) { // unlike env_example.go
+		if i := slices.IndexFunc(secret.ExampleWords, func(word string) bool { return slices.Contains(words, word) }); i >= 0 {
 			return i
 		}
 	}
 	if len(words) == 2 && slices.ContainsFunc(words, func(word string) bool { return word == "test" || word == "testing" || word == "ci" }) {
-		return len(ExampleWords)
+		return len(secret.ExampleWords)
 	}
 	return -1
 }
