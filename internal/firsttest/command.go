@@ -49,13 +49,7 @@ func (t *Test) command(flags, args []string) string {
 	return shellWords(words)
 }
 
-func shellWords(words []string) string {
-	var quoted []string
-	for _, word := range words {
-		quoted = append(quoted, rerun.Word(word))
-	}
-	return text.OneLine(strings.Join(quoted, " "))
-}
+func shellWords(words []string) string { return text.OneLine(rerun.Line(words)) }
 
 // Pinned returns a line with the command that states what init has guessed, or "" if it has guessed
 // nothing. The user's flags come last, so that they win.

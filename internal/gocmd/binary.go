@@ -51,7 +51,7 @@ func (p Program) BuildBinary(path string, args []string, wrapper Wrapper, progre
 // Run runs the tests in the working directory, and then prints their notices. Called is how the user
 // has called the go command, up to the word test. User is the process at whose terminal the user waits.
 func (b *Binary) Run(called []string, user Process, stderr io.Writer) error {
-	again := shellWords(slices.Concat(called, []string{"test"}, b.line.rerunWords()))
+	again := rerun.Line(slices.Concat(called, []string{"test"}, b.line.rerunWords()))
 	vars := append(pinned(b.tree, executable()), variable{rerun.Variable, again}, variable{rerun.Tagged, "1"}, variable{rerun.Terminal, terminal(user)})
 	return runTests(append([]string{b.path}, b.line.Args()...), vars, stderr, nil)
 }

@@ -14,16 +14,7 @@ import (
 )
 
 // Command returns how this program would be called with other arguments.
-func Command(args ...string) string { return shellWords(append(Called(), args...)) }
-
-// shellWords returns a command as it is typed in a shell.
-func shellWords(args []string) string {
-	var words []string
-	for _, w := range args {
-		words = append(words, rerun.Word(w))
-	}
-	return strings.Join(words, " ")
-}
+func Command(args ...string) string { return rerun.Line(append(Called(), args...)) }
 
 // rerunWords returns the parts of a command line that change what is tested, and that a rerun command
 // needs too. The tests add -race, -tags and their package.

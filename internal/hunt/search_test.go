@@ -80,7 +80,7 @@ func TestGuessExtendsFlags(t *testing.T) {
 }
 
 func TestJoinWords(t *testing.T) {
-	want := []string{"a", "", "b c", `it's "d"`, `"`}
+	want := []string{"a", "", "b c", `it's "d"`, `"`, `a\tb\`, "a&b;c|d>e", "$(f) `g`", "(h)", "#i", "$J"}
 	if got, err := splitWords(joinWords(want)); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mattn/go-shellwords"
+
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel/installed"
@@ -171,31 +173,13 @@ func setOption(s *wire.Server, key, value string) error {
 	return nil
 }
 
-// splitWords splits at white space outside of single or double quotes, which it removes.
-func splitWords(s string) (words []string, err error) {
-	var word *strings.Builder
-	var quote rune
-	for _, c := range s + " " {
-		switch {
-		case quote == 0 && strings.ContainsRune(" \t\r\n", c):
-			if word != nil {
-				words, word = append(words, word.String()), nil
-			}
-			continue
-		case word == nil:
-			word = new(strings.Builder)
-		}
-		switch {
-		case quote == 0 && (c == '\'' || c == '"'):
-			quote = c
-		case c == quote && quote != 0:
-			quote = 0
-		default:
-			word.WriteRune(c)
-		}
-	}
-	if quote != 0 {
-		return nil, fmt.Errorf("expected a closing %c", quote)
+// splitWords splits s as a shell does, without variables or operators.
+func splitWords(s string) ([]string, error) {
+	parser := shellwords.NewParser()
+	parser.SetExcludeSeparators([]rune(";&|<>()`")...)
+	words, err := parser.Parse(s)
+	if err != nil {
+		return nil, errors.New("expected a closing quote, or a character after the last backslash")
 	}
 	return words, nil
 }
@@ -204,8 +188,8 @@ func splitWords(s string) (words []string, err error) {
 func joinWords(words []string) string {
 	var quoted []string
 	for _, word := range words {
-		if word == "" || strings.ContainsAny(word, " \t\r\n'\"") {
-			word = `"` + strings.ReplaceAll(word, `"`, `"'"'"`) + `"`
+		if word == "" || strings.ContainsAny(word, " \t\r\n'\"\\") {
+			word = `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
 		}
 		quoted = append(quoted, word)
 	}

@@ -48,7 +48,7 @@ func TestWithErrors(t *testing.T) {
 		"redis schema=a.sql":     "only postgres and mysql",
 		"mysql port=65536":       "from 1 to 65535",
 		"mysql setup=migrate":    "expected a main package",
-		"mysql user='a":          "expected a closing '",
+		"mysql user='a":          "expected a closing quote",
 		"docker host=x":          "expected nothing after docker",
 	} {
 		if err := new(With).Set(value); err == nil || !strings.Contains(err.Error(), want) {

@@ -43,6 +43,15 @@ const Tagged = "DST_TAGGED"
 // Quote quotes s for a POSIX shell.
 func Quote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 
+// Line returns a command as it is typed in a shell.
+func Line(words []string) string {
+	var quoted []string
+	for _, word := range words {
+		quoted = append(quoted, Word(word))
+	}
+	return strings.Join(quoted, " ")
+}
+
 // Word is s as a word of a shell's command: quoted where that is needed.
 func Word(s string) string {
 	plain := func(c rune) bool {
