@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/event/errlog"
 )
 
 const (
@@ -135,18 +136,17 @@ func (c *Cluster[C]) lastWords(m *member[C]) string {
 	if err := m.Err(); err != nil {
 		words = err.Error()
 	}
-	output := outputOf(m.Host)
-	if len(output) == 0 {
+	var lines []string
+	for _, l := range outputOf(m.Host) {
+		lines = append(lines, l.Text)
+	}
+	if len(lines) == 0 {
 		return words
 	}
-	last := m.simulator().LastError()
-	if last == "" || c.beforeFaults() { // an error about the arguments comes first, and is followed by the usage
-		words += fmt.Sprintf("; first output: %q; last output: %q", output[0].Text, output[len(output)-1].Text)
+	if c.beforeFaults() { // an error about the arguments comes first, and is followed by the usage
+		words += fmt.Sprintf("; first output: %q", lines[0])
 	}
-	if last != "" {
-		words += "; last error: " + last
-	}
-	return words
+	return words + fmt.Sprintf("; last output: %q", errlog.Reason(lines))
 }
 
 func sleep(d time.Duration) {

@@ -3,7 +3,6 @@ package diagnose
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -50,25 +49,12 @@ func quoteOutput(events []*event.Event, host string) (details []string) {
 			output = append(output, e.Text)
 		}
 	}
-	output = errlog.UpToExit(output)
-	shown := last(output, maxOutput)
-	// Other goroutines may log between an error and the exit.
-	if !slices.ContainsFunc(shown, looksLikeError) {
-		errors := filter(last(output, 10*maxOutput), looksLikeError)
-		shown = slices.Concat(last(errors, 1), shown)
+	shown := last(errlog.UpToExit(output), maxOutput)
+	if len(shown) == 0 {
+		return nil
 	}
-	for i, line := range shown {
-		label := "earlier output: "
-		if i == len(shown)-1 {
-			label = "last output: "
-		}
-		details = append(details, label+text.Shorten(errlog.Quote(line), 200))
+	for _, line := range shown[:len(shown)-1] {
+		details = append(details, "earlier output: "+text.Shorten(errlog.Quote(line), 200))
 	}
-	return details
-}
-
-// looksLikeError reports whether a line of a program's output may report an error.
-func looksLikeError(line string) bool {
-	s := strings.ToLower(line)
-	return strings.Contains(s, "err") || strings.Contains(s, "fail") || strings.Contains(s, "fatal")
+	return append(details, "last output: "+text.Shorten(errlog.Reason(output), 200))
 }

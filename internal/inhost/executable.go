@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
@@ -106,6 +107,5 @@ func lastLines(output string) string {
 		lines := strings.Split(output[at[len(at)-1][0]:], "\n")
 		return strings.TrimSpace(strings.Join(lines[:min(len(lines), most)], "\n"))
 	}
-	lines := strings.Split(strings.TrimSpace(output), "\n")
-	return strings.Join(lines[max(0, len(lines)-most):], "\n")
+	return text.LastLines(output, most)
 }

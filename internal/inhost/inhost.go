@@ -282,8 +282,3 @@ func output(h *dst.Host) string {
 	}
 	return b.String()
 }
-
-func lastLine(output string) string {
-	output = strings.TrimSpace(output)
-	return output[strings.LastIndexByte(output, '\n')+1:]
-}

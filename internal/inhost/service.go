@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/sched"
 )
@@ -72,8 +73,7 @@ func serviceFailure(pkg string, exit *dst.ExitError, output string) event.Failur
 		return panicFailure(subject+" ended with a "+output[last[0]:last[1]], output[last[1]:], event.Frame{})
 	}
 	f := exited(subject + " ended with " + exit.Error())
-	lines := strings.Split(strings.TrimSpace(output), "\n")
-	if last := quote(timestamp.ReplaceAllString(lines[len(lines)-1], "")); last != "" {
+	if last := quote(errlog.Reason(strings.Split(output, "\n"))); last != "" {
 		f = expand(f, f.Message+"; last output: "+last)
 	}
 	return f

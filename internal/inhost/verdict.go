@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/stage"
@@ -120,7 +121,7 @@ func (s *seedState) processFailure(output string, exit error) *event.Failure {
 	case s.panic != nil && hunting():
 		return new(panicFailure(s.panic.Message, s.panic.Detail, s.panic.Place))
 	case s.runs == 0 && s.panic == nil && printedPanic(output) == nil:
-		return new(exited(fmt.Sprintf("the process exited during initialization; last output: %q", lastLine(output))))
+		return new(exited(fmt.Sprintf("the process exited during initialization; last output: %q", text.LastLines(output, 1))))
 	case exit != nil && !hunting():
 		return new(exited(exit.Error()))
 	case s.allEnded && (s.first("") != nil || len(s.raced) > 0 || strings.Contains(output, "testing: race detected outside")):

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/launcher/wire"
 )
@@ -56,7 +57,7 @@ func (l *launch) attend(start *wire.Start, args []string) error {
 	case !s.started.Load():
 		return l.startProblem(cmp.Or(strings.TrimSpace(messages.String()), fmt.Sprint(cmp.Or(status, err))))
 	}
-	return &wire.Problem{Subject: "engine", Found: strings.TrimSpace(fmt.Sprintf("the container ended before its command (%v) %s", cmp.Or(status, err), lastLines(messages.String(), 3))),
+	return &wire.Problem{Subject: "engine", Found: strings.TrimSpace(fmt.Sprintf("the container ended before its command (%v) %s", cmp.Or(status, err), text.LastLines(messages.String(), 3))),
 		Remedy: "unless it was stopped, give the engine more memory"}
 }
 

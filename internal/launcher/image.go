@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/launcher/wire"
 	"github.com/dstkit/dst/internal/seam"
@@ -69,7 +70,7 @@ func (l *launch) pull() (string, error) {
 	}
 	l.say("downloading the image %s", l.base())
 	if _, err := l.engine.output(slices.Concat([]string{"pull", "--quiet"}, l.flagsNamed("--platform"), []string{l.base()})...); err != nil {
-		return "", &wire.Problem{Subject: "image", Found: "cannot download the image " + l.base() + ": " + lastLines(err.Error(), 1),
+		return "", &wire.Problem{Subject: "image", Found: "cannot download the image " + l.base() + ": " + text.LastLines(err.Error(), 1),
 			Remedy: "set " + imageVariable + " to an image of Debian or Ubuntu that " + l.engine.String() + " has or can reach"}
 	}
 	return l.engine.imageID(l.base()), nil
@@ -113,7 +114,7 @@ func (l *launch) build(name string) error {
 		return fmt.Errorf("cannot copy Go into the image: %w", err)
 	}
 	if err != nil {
-		return &wire.Problem{Subject: "image", Found: fmt.Sprintf("%s build failed:\n%s\n", l.engine, lastLines(string(out), 15)) + err.Error(),
+		return &wire.Problem{Subject: "image", Found: fmt.Sprintf("%s build failed:\n%s\n", l.engine, text.LastLines(string(out), 15)) + err.Error(),
 			Remedy: "check the engine's network and free disk space, or set " + imageVariable + " to an image that has the servers"}
 	}
 	l.say("built in %v", time.Since(start).Round(time.Second))
@@ -213,10 +214,4 @@ func (a archive) add(name string, data []byte) error {
 	}
 	_, err := a.Write(data)
 	return err
-}
-
-// lastLines returns the end of a text.
-func lastLines(text string, n int) string {
-	lines := strings.Split(strings.TrimSpace(text), "\n")
-	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/launcher/wire"
 	"github.com/dstkit/dst/internal/rerun"
@@ -162,7 +163,7 @@ func volumes() []string {
 
 // startProblem describes a container that the engine could not start.
 func (l *launch) startProblem(message string) error {
-	return &wire.Problem{Subject: "engine", Found: fmt.Sprintf("%s cannot start a container: %s", l.engine, strings.Join(strings.Fields(lastLines(message, 3)), " ")),
+	return &wire.Problem{Subject: "engine", Found: fmt.Sprintf("%s cannot start a container: %s", l.engine, strings.Join(strings.Fields(text.LastLines(message, 3)), " ")),
 		Remedy: "check " + flagsVariable + ", and that the engine may share the project's directory and " + l.Reports}
 }
 

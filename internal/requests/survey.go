@@ -11,6 +11,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/requests/httpfile"
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -163,8 +164,8 @@ func failure(o *wire.Outcome) string {
 		remedy = "check the schema (-with) and the settings (-env)"
 		if o.SQLError != "" {
 			remedy += ", since the database returned " + text.Shorten(o.SQLError, 200)
-		} else if n := len(o.Output); n > 0 {
-			remedy += "\nlast output: " + strings.Join(o.Output[max(0, n-2):], "\n")
+		} else if len(o.Output) > 0 {
+			remedy += "\nlast output: " + errlog.Reason(o.Output)
 		}
 	}
 	return describeReply(reply) + "; " + remedy

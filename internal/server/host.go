@@ -57,11 +57,14 @@ func EndSessionsWith(h *dst.Host, port uint16, end func(descriptor.Session) bool
 
 // LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].
 func LastProblem(h *dst.Host, reason func(output []string) string) string {
-	lines := []string{"no output"}
+	return reason(append([]string{"no output"}, outputLines(h)...))
+}
+
+func outputLines(h *dst.Host) (lines []string) {
 	for _, l := range h.Output() {
 		lines = append(lines, l.Text)
 	}
-	return reason(lines)
+	return lines
 }
 
 // Do runs f in a new process on the host, and reports whether it returned. It returns false if the

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/kernel/image"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/world"
@@ -94,21 +95,18 @@ func Watch(w *dst.World, h *dst.Host, what string) (stop func() bool) {
 	}).Stop
 }
 
-// lastOutput quotes the last line that a host has written, and adds the lines before it.
+// lastOutput quotes the likely reason for a host's failure, and adds the last lines of its output.
 func lastOutput(h *dst.Host) string {
 	const most = 20
-	lines := h.Output()
+	lines := outputLines(h)
 	if len(lines) == 0 {
 		return "no output"
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "last output: %s", lines[len(lines)-1].Text)
-	if len(lines) > 1 {
-		for _, l := range lines[max(0, len(lines)-most):] {
-			b.WriteString("\n    " + l.Text)
-		}
+	quote := "last output: " + errlog.Reason(lines)
+	if len(lines) == 1 {
+		return quote
 	}
-	return b.String()
+	return quote + "\n    " + strings.Join(lines[max(0, len(lines)-most):], "\n    ")
 }
 
 // expand replaces $NAME and ${NAME} by the last value of NAME in vars. Any other dollar sign stays,

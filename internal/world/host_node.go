@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -29,15 +28,6 @@ func (h *Host) LastExit() Exit {
 	sched.Enter()
 	defer sched.Leave()
 	return h.lastExit
-}
-
-// LastError returns the message of the error among the host's last lines of output, or "".
-func (h *Host) LastError() string {
-	var lines []string
-	for _, l := range h.Output() {
-		lines = append(lines, l.Text)
-	}
-	return errlog.LastError(lines)
 }
 
 // A DiskGuard supervises the loss of a host's disk. Its methods are called in kernel context.

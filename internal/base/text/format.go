@@ -29,6 +29,12 @@ func FirstLine(s string) string {
 	return line
 }
 
+// LastLines returns up to n lines from the end of s, without the white space around s.
+func LastLines(s string, n int) string {
+	lines := strings.Split(strings.TrimSpace(s), "\n")
+	return strings.Join(lines[max(0, len(lines)-n):], "\n")
+}
+
 // Shorten cuts s to about n bytes.
 func Shorten(s string, n int) string {
 	if len(s) <= n {

@@ -78,25 +78,6 @@ func inTrace(line string) bool {
 	return strings.TrimSpace(line) == "" || line[0] == '\t' || inStack(line)
 }
 
-// LastError returns the message of the last error among the final lines of a process, or "". Other
-// goroutines may log between the error and the exit, and a stack may follow it.
-func LastError(lines []string) string {
-	const most = 30
-	seen := 0
-	for _, line := range slices.Backward(lines) {
-		if kind, message := classify(line); kind == Logged {
-			return message
-		}
-		if Message(line) != "" {
-			seen++
-		}
-		if seen == most {
-			break
-		}
-	}
-	return ""
-}
-
 // inStack reports whether a line that is not indented belongs to a Go stack trace.
 func inStack(line string) bool {
 	function, _, call := strings.Cut(line, "(")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 )
@@ -126,7 +127,7 @@ func (in Initdb) InstallLocales(h *dst.Host) {
 			if !in.compiled {
 				h.CopyDir(in.unicode, dir)
 			} else if err := server.Run(h, dst.Command(localedef, "-i", name, "-f", "UTF-8", dir), "PATH=/usr/bin:/bin"); err != nil {
-				w.Fatalf("localedef: %v: %s", err, server.LastProblem(h, func(lines []string) string { return lines[len(lines)-1] }))
+				w.Fatalf("localedef: %v: %s", err, server.LastProblem(h, errlog.Reason))
 			}
 		}
 	})

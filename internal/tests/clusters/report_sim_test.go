@@ -88,7 +88,7 @@ func TestAbsentEntryIsNotEmpty(t *testing.T) {
 }
 
 func TestStoppedNodeShowsLastError(t *testing.T) {
-	fails(t, `stopped node: \w does not stay up: exit status 1; last error: cannot load the index: EOF$|main of host \w failed.*cannot load the index`, func(w *dst.World) {
+	fails(t, `stopped node: \w does not stay up: exit status 1; last output: "ERROR cannot load the index: EOF … INFO shutting down"$|main of host \w failed.*cannot load the index`, func(w *dst.World) {
 		spec := idleSpec(3)
 		spec.Chaos.Kinds = dst.Crashes
 		booted := &census{w: w}
