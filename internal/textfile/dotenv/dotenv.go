@@ -63,7 +63,7 @@ func Read(path string) ([]string, error) {
 	})
 	env := inOrder(source, values)
 	if err != nil {
-		return env, withoutValues(path, err)
+		return env, withoutValues(path, source, err)
 	}
 	if len(env) < len(values) {
 		return env, fmt.Errorf("%s: expected one NAME=value on each line, found a value without a name or a line of its own", path)
@@ -77,14 +77,13 @@ func Read(path string) ([]string, error) {
 
 // checkDollars refuses a $ that godotenv takes literally and Compose does not, as in the password pa$word.
 func checkDollars(path, source string, unset []string) error {
-	lineAt := func(offset int) int { return strings.Count(source[:offset], "\n") + 1 }
 	if at := escapedDollar.FindStringIndex(source); at != nil {
-		return fmt.Errorf(`%s:%d: expected quotes around a value with \$, found none; put a literal value in single quotes`, path, lineAt(at[0]))
+		return fmt.Errorf(`%s:%d: expected quotes around a value with \$, found none; put a literal value in single quotes`, path, lineAt(source, at[0]))
 	}
 	for _, name := range unset {
 		at := strings.Index(source, "$"+name)
 		if at >= 0 && name != strings.ToUpper(name) {
-			return fmt.Errorf("%s:%d: expected a variable of the file after $, found other text; put a literal value in single quotes", path, lineAt(at))
+			return fmt.Errorf("%s:%d: expected a variable of the file after $, found other text; put a literal value in single quotes", path, lineAt(source, at))
 		}
 	}
 	return nil
@@ -104,7 +103,7 @@ func inOrder(source string, values map[string]string) (env []string) {
 }
 
 // withoutValues rewords an error of the parser, which quotes the file.
-func withoutValues(path string, err error) error {
+func withoutValues(path, source string, err error) error {
 	if missing, ok := errors.AsType[*template.MissingRequiredError](err); ok {
 		return fmt.Errorf("%s: expected an earlier line to set %s, found none", path, missing.Variable)
 	}
@@ -112,8 +111,10 @@ func withoutValues(path string, err error) error {
 		return fmt.Errorf("%s: expected ${NAME} or ${NAME:-default}, found another ${; put a literal value in single quotes", path)
 	}
 	position, problem, _ := strings.Cut(strings.TrimPrefix(err.Error(), "line "), ":")
-	if strings.HasPrefix(problem, " unterminated") {
-		return fmt.Errorf("%s: expected a closing quote, found the end of the file", path)
+	if value, ok := strings.CutPrefix(problem, " unterminated quoted value "); ok {
+		return fmt.Errorf("%s:%d: expected a closing quote, found the end of the file", path, lineAt(source, strings.LastIndex(source, value)))
 	}
 	return fmt.Errorf("%s:%s: expected NAME=value or a # comment, found other text; quote a value that has several lines", path, position)
 }
+
+func lineAt(source string, offset int) int { return strings.Count(source[:max(offset, 0)], "\n") + 1 }

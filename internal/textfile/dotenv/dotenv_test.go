@@ -48,7 +48,7 @@ func TestErrors(t *testing.T) {
 	for _, c := range []struct{ content, want string }{
 		{"A=1\n\nthe hunter2", "vars:3: expected NAME=value"},
 		{"=hunter2", "vars: expected one NAME=value on each line"},
-		{"A=1\nB=\"hunter2\nC=3", "vars: expected a closing quote"},
+		{"A=1\nB=\"hunter2\nC=3", "vars:2: expected a closing quote"},
 		{"A='x\ny' B=hunter2", "vars: expected one NAME=value on each line"},
 		{"A=${hunter2", "expected ${NAME}"},
 		{"A=${B:-hunter2", "expected ${NAME}"},
