@@ -8,6 +8,12 @@ require (
 )
 
 require (
+	github.com/compose-spec/compose-go/v2 v2.14.0 // indirect
+	github.com/mattn/go-shellwords v1.0.17 // indirect
+	github.com/sirupsen/logrus v1.9.0 // indirect
+)
+
+require (
 	connectrpc.com/connect v1.21.1
 	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/rogpeppe/go-internal v1.16.0 // indirect

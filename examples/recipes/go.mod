@@ -10,7 +10,10 @@ require (
 )
 
 require (
+	github.com/compose-spec/compose-go/v2 v2.14.0 // indirect
 	github.com/golang/snappy v0.0.1 // indirect
+	github.com/mattn/go-shellwords v1.0.17 // indirect
+	github.com/sirupsen/logrus v1.9.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 )
 

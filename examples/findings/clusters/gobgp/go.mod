@@ -5,7 +5,10 @@ go 1.26.0
 require github.com/osrg/gobgp/v4 v4.12.0
 
 require (
+	github.com/compose-spec/compose-go/v2 v2.14.0 // indirect
+	github.com/mattn/go-shellwords v1.0.17 // indirect
 	github.com/rogpeppe/go-internal v1.16.0 // indirect
+	github.com/sirupsen/logrus v1.9.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/mod v0.44.0 // indirect
 )

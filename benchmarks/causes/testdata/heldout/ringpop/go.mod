@@ -19,10 +19,13 @@ require (
 	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/opentracing/opentracing-go v1.1.0 // indirect
 	github.com/rcrowley/go-metrics v0.0.0-20141108142129-dee209f2455f // indirect
-	github.com/sirupsen/logrus v1.0.2-0.20170726183946-abee6f9b0679 // indirect
+	github.com/sirupsen/logrus v1.9.0 // indirect
 	github.com/uber-common/bark v1.0.0 // indirect
 	go.uber.org/atomic v1.7.0 // indirect
 	go.uber.org/multierr v1.7.0 // indirect
 	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/sys v0.51.0 // indirect
 )
+
+// Requiring dst would upgrade the logger of the program under test.
+replace github.com/sirupsen/logrus => github.com/sirupsen/logrus v1.0.2-0.20170726183946-abee6f9b0679
