@@ -18,11 +18,12 @@ var settingsExtensions = strings.Fields(".cfg .cnf .conf .config .hcl .ini .json
 // come first.
 var ExampleWords = []string{"example", "sample", "dist", "template", "tmpl", "tpl", "default", "defaults"}
 
+const maxSettings = 64 << 10 // bytes
+
 // holdsSettings reports whether a file may have a program's own settings. Examples are public.
 func holdsSettings(name string, size int64) bool {
-	const maxSize = 64 << 10
 	extension := filepath.Ext(name)
-	if size > maxSize || slices.Contains(ExampleWords, strings.TrimPrefix(extension, ".")) {
+	if size > maxSettings || slices.Contains(ExampleWords, strings.TrimPrefix(extension, ".")) {
 		return false
 	}
 	lacksExtension := extension == "" || extension == name
@@ -83,7 +84,7 @@ func assignments(content string) (list []string) {
 	for _, match := range assignment.FindAllStringSubmatch(string(data), -1) {
 		name, written := match[1], match[2]+match[3]+match[4]
 		plain := unescaper.Replace(written)
-		earlier[name] = os.Expand(plain, resolve)
+		earlier[name] = text.Shorten(os.Expand(plain, resolve), maxSettings) // each line may double it
 		for _, value := range slices.Compact([]string{written, plain, earlier[name]}) {
 			list = append(list, name+"="+value)
 		}

@@ -72,7 +72,10 @@ func Read(path string) ([]string, error) {
 		_, isSet := values[name]
 		return isSet
 	})
-	return env, checkDollars(path, source, unset)
+	if err := checkDollars(path, source, unset); err != nil {
+		return nil, err
+	}
+	return env, nil
 }
 
 // checkDollars refuses a $ that godotenv takes literally and Compose does not, as in the password pa$word.

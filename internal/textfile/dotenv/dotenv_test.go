@@ -62,6 +62,9 @@ func TestErrors(t *testing.T) {
 			t.Errorf("%.40q: got %v; want %q, and no value", c.content, err, c.want)
 		}
 	}
+	if env, _ := read(t, "A=pa$word"); env != nil {
+		t.Errorf("got %q; want no part of an ambiguous value", env)
+	}
 	if env, err := read(t, "A=1\nnot valid\nB=2"); err == nil || !slices.Equal(env, []string{"A=1"}) {
 		t.Errorf("got %q, %v; want the earlier lines and an error", env, err)
 	}
