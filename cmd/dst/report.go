@@ -147,7 +147,7 @@ func (c *reportCommand) overview(results *merge.Results, hunts *hunt.Merged) (*r
 	if c.earlier == "" {
 		return hunts.AddTo(results.Overview()), nil
 	}
-	earlier, err := merge.ReadOverview(c.earlier)
+	earlier, err := merge.ReadOverview(c.earlier, textfile.Normalize)
 	isFirst := errors.Is(err, fs.ErrNotExist)
 	if isFirst {
 		earlier = new(report.Overview)

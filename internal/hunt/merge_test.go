@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	results "github.com/dstkit/dst/internal/report/merge"
@@ -125,7 +126,7 @@ func TestRowsOfReleasedReport(t *testing.T) {
 		"another request": {func(_, r *Report) { r.Requests[0].ID += " 2" }, 1, 0},
 		"a fix":           {func(r, _ *Report) { r.Flaky = r.Flaky[1:] }, 0, 1},
 	} {
-		earlier, err := results.ReadOverview("testdata/json/74d43e0e-report.json")
+		earlier, err := results.ReadOverview("testdata/json/74d43e0e-report.json", text.Normalize)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -29,14 +28,14 @@ func WriteOverview(w io.Writer, o *report.Overview) error {
 	return e.Encode(stored{overviewVersion, *o})
 }
 
-// ReadOverview reads a file that [WriteOverview] has written.
-func ReadOverview(path string) (*report.Overview, error) {
+// ReadOverview reads a file that [WriteOverview] has written. Decode converts it to UTF-8.
+func ReadOverview(path string, decode func([]byte) ([]byte, error)) (*report.Overview, error) {
 	data, err := limit.Report.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
 	var s stored
-	data, err = text.Normalize(data)
+	data, err = decode(data)
 	if err == nil {
 		err = json.Unmarshal(data, &s)
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
@@ -56,7 +57,7 @@ func storedCopy(t *testing.T, o *report.Overview) *report.Overview {
 	if err := errors.Join(WriteOverview(&b, o), os.WriteFile(path, b.Bytes(), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	o, err := ReadOverview(path)
+	o, err := ReadOverview(path, text.Normalize)
 	if err != nil {
 		t.Fatal(err)
 	}

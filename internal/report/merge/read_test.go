@@ -3,11 +3,13 @@ package merge
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/textfile"
 )
 
@@ -61,7 +63,7 @@ func TestOversizedInput(t *testing.T) {
 			t.Errorf("results in %s: got %v, want an error about their size", path, err)
 		}
 	}
-	if _, err := ReadOverview("/dev/zero"); err == nil || !strings.Contains(err.Error(), "too large") {
+	if _, err := ReadOverview("/dev/zero", text.Normalize); err == nil || !strings.Contains(err.Error(), "too large") {
 		t.Errorf("report: got %v, want an error about its size", err)
 	}
 }
@@ -71,5 +73,21 @@ func TestReleasedFailureOfCommand(t *testing.T) {
 	const line = `{"version":1,"package":"...","test":"./...","shard":1,"outside":{"message":"go test has failed"},"exited":true}`
 	if o := overview(t, writeText(t, line)); len(o.Errors) != 1 {
 		t.Errorf("want a failure, got\n%s", o.Text())
+	}
+}
+
+// PowerShell 5 redirects output to a file as UTF-16.
+func TestEarlierReportInUTF16(t *testing.T) {
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(readText(t, releasedReport))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, err := ReadOverview(releasedReport, textfile.Normalize)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := ReadOverview(writeText(t, wide), textfile.Normalize)
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got another report than in UTF-8, and the error %v", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
@@ -87,7 +88,7 @@ func TestReleasedShardsKeepTheirVerdicts(t *testing.T) {
 }
 
 func TestReleasedReport(t *testing.T) {
-	earlier, err := ReadOverview(releasedReport)
+	earlier, err := ReadOverview(releasedReport, text.Normalize)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +116,7 @@ func TestReleasedCauseHidesNoNewOne(t *testing.T) {
 		"a further one":   {[]string{"the clock is odd", "the clock is 500"}, report.New, true},
 		"another message": {[]string{"the sum has gone wrong"}, report.New, false},
 	} {
-		earlier, err := ReadOverview(releasedReport)
+		earlier, err := ReadOverview(releasedReport, text.Normalize)
 		if err != nil {
 			t.Fatal(err)
 		}
