@@ -3,11 +3,13 @@ package main
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/dstkit/dst/internal/gocmd/cmdtest"
+	"github.com/dstkit/dst/internal/seam"
 )
 
 func TestMain(m *testing.M) {
@@ -17,7 +19,13 @@ func TestMain(m *testing.M) {
 func TestScript(t *testing.T) {
 	// The scripts test swapped code with the command dst.
 	bin := t.TempDir()
-	out, err := exec.Command("go", "build", "-o", bin, "../dst").CombinedOutput()
+	std, err := seam.Find("") // this test may run in a simulation build, with a GOROOT for that
+	if err != nil {
+		t.Fatal(err)
+	}
+	build := exec.Command(filepath.Join(std.GOROOT, "bin", "go"), "build", "-o", bin, "../dst")
+	build.Env = append(os.Environ(), "GOROOT="+std.GOROOT, "GOFLAGS=")
+	out, err := build.CombinedOutput() //dst:ignore escape tests of commands run commands
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

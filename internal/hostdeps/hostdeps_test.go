@@ -9,13 +9,13 @@ import (
 
 const module = "github.com/dstkit/dst"
 
-// elsewhere lists the imports of package dst that need no variables in a host's process.
+// elsewhere lists the imports of packages dst and world that need no variables in a host's process.
 var elsewhere = []string{
 	// The signatures of the functions that use them on a host refer to them.
 	"crypto/tls", "crypto/x509", "net/http", "testing",
 	// They have no per-process variables, and what hosts call of them uses only hostdeps.
-	"/internal/check/workload", "/internal/fault/script",
-	"maps", "/simrand", "/internal/check/antithesis", "/internal/world/bench", "/internal/base/platform", "/internal/probing",
+	"/internal/world", "/internal/check/workload", "/internal/fault/script",
+	"maps", "/simrand", "/internal/check/antithesis", "/internal/base/platform", "/internal/probing",
 	// They run in the test itself or in kernel context.
 	"/internal/check/livelock", "/internal/check/probes",
 	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/check/inventory", "/internal/sweep/calibration", "/internal/sweep/saved", "/internal/sweep/setting",
@@ -33,7 +33,7 @@ func TestImportsOfPackageDst(t *testing.T) {
 		return strings.Fields(strings.ReplaceAll(string(out), module, ""))
 	}
 	known := append(list("-deps", "."), elsewhere...)
-	for _, path := range list("-f", `{{join .Imports " "}}`, module, module+"/internal/check/workload", module+"/internal/fault/script") {
+	for _, path := range list("-f", `{{join .Imports " "}}`, module, module+"/internal/world", module+"/internal/check/workload", module+"/internal/fault/script") {
 		if !slices.Contains(known, path) {
 			t.Errorf("package dst imports %s; import it in hostdeps.go, or list it here if hosts do not use it", path)
 		}
