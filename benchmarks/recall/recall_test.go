@@ -89,28 +89,17 @@ func TestHuntVerdicts(t *testing.T) {
 
 func TestSweepVerdicts(t *testing.T) {
 	stream := filepath.Join(t.TempDir(), "stream")
-	check := func(stdout string) {
-		t.Helper()
-		seeds, err := lab.ReadSeeds(stream, []byte(stdout))
-		r := &result{Unusable: true}
-		r.addSeeds(lost, seeds)
-		if err != nil || r.Seed != 3 || r.Seeds != 3 || r.Unusable || fmt.Sprint(r.Others) != "[late]" {
-			t.Errorf("got %+v, %v; want seed 3 of 3 and one other failure", r, err)
-		}
-	}
-	check(`seed=1 fingerprint=0x1 steps=5 virtual=1s ok
-seed=2 fingerprint=0x2 steps=5 virtual=1s FAIL
-    a_test.go:9: seed 2 failed at 1s of virtual time: late
-        the end of the log: lost
-seed=3 fingerprint=0x3 steps=5 virtual=1s FAIL
-    a_test.go:9: seed 3 failed at 1s of virtual time: lost
-`)
 	writeFile(t, stream, `{"ended":{"seed":1,"verdict":"passed"}}
 {"ended":{"seed":2,"verdict":"failed","failures":[{"message":"late"}]}}
 {"ended":{"seed":3,"verdict":"failed","failures":[{"message":"lost"}]}}
 {"started":4}
 `)
-	check("")
+	seeds, err := lab.ReadSeeds(stream)
+	r := &result{Unusable: true}
+	r.addSeeds(lost, seeds)
+	if err != nil || r.Seed != 3 || r.Seeds != 3 || r.Unusable || fmt.Sprint(r.Others) != "[late]" {
+		t.Errorf("got %+v, %v; want seed 3 of 3 and one other failure", r, err)
+	}
 }
 
 const validCase = `{"kind":"hunt","module":"m","buggy":"v1","fixed":"v2","package":".","test":"T",

@@ -166,11 +166,11 @@ func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (ru
 		Args: append([]string{c.Binary(), "-test.run=" + rerun.RunPattern(c.Test)}, c.RunFlags...),
 		Env:  append([]string{"DST_JSON=" + stream, "DST_WORKERS=0", "TMPDIR=" + tmp}, env...),
 	}
-	stdout, cpu, err := j.Run(ctx)
+	_, cpu, err = j.Run(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
-	runs, err = ReadSeeds(stream, stdout)
+	runs, err = ReadSeeds(stream)
 	return runs, cpu, err
 }
 
