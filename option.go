@@ -141,7 +141,7 @@ func KnownFailure(pattern string) Option {
 	if err != nil {
 		panic(fmt.Sprintf("dst: KnownFailure(%q): %v", pattern, err))
 	}
-	return func(c *world.Config) { c.Known = c.Known.With(re) }
+	return func(c *world.Config) { c.Known = append(c.Known, re) }
 }
 
 // Avoid leaves out the faults that a known bug requires, so that it does not hide other bugs, even

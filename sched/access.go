@@ -18,7 +18,4 @@ const (
 )
 
 // ObserveAccesses sets the world's observer of accesses. It is called before Run.
-func (w *World) ObserveAccesses(o AccessObserver) {
-	w.notes = true
-	rtObserveAccesses(w.rt, o)
-}
+func (w *World) ObserveAccesses(o AccessObserver) { rtObserveAccesses(w.rt, o) }

@@ -136,7 +136,7 @@ func (w *World) loop() {
 			w.problem = w.deadlock()
 			return
 		case next > w.limit:
-			w.problem = &LimitError{Limit: time.Duration(w.limit - Epoch), Goroutines: w.describe(), Waits: w.noted(), Blocked: w.Blocked()}
+			w.problem = &LimitError{Limit: time.Duration(w.limit - Epoch), Goroutines: w.describe(), Blocked: w.Blocked()}
 			return
 		}
 		w.jump(w.wakeTime(next))

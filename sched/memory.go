@@ -128,7 +128,7 @@ func (w *World) oversizedError() *ResourceError {
 	return &ResourceError{
 		resource: limit.Memory, max: w.limits[limit.Memory], needed: mebibytes << 20, user: m,
 		detail: fmt.Sprintf("it allocated one object of %d MiB at\n%s", mebibytes, formatStack(o.pc[:])),
-		excess: &Excess{Samples: []Sample{{Host: m.name, Stack: trimStack(o.pc[:])}}},
+		excess: Excess{Samples: []Sample{{Host: m.name, Stack: trimStack(o.pc[:])}}},
 	}
 }
 

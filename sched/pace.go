@@ -1,7 +1,6 @@
 package sched
 
 import (
-	"cmp"
 	"errors"
 	"runtime"
 	"slices"
@@ -161,7 +160,7 @@ func (w *World) checkSteps() *ResourceError {
 		w.beginWindow()
 	default:
 		p.overrun = w.topUser(limit.Steps)
-		p.overrun.excess = &Excess{Steps: true, Watched: !overLimit}
+		p.overrun.excess = Excess{Steps: true, Watched: !overLimit}
 		p.traced = w.trace
 		w.Record()
 		w.rt.maxSteps = w.rt.steps + sampledSteps
@@ -176,7 +175,7 @@ func (w *World) endSamples() {
 	}
 	w.problem = w.pacer.overrun
 	t := w.trace
-	excess := w.pacer.overrun.excess
+	excess := &w.pacer.overrun.excess
 	for _, s := range t.Steps {
 		if s.stack != 0 {
 			excess.Samples = append(excess.Samples, Sample{Host: w.nameOf(s.Host), Stack: trimStack(t.stacks[s.stack][:])})
@@ -211,15 +210,15 @@ type Sample struct {
 // ExcessOf describes a result of [World.Run] that is a [ResourceError] or a [SpinError].
 func ExcessOf(err error) Excess {
 	if e, ok := errors.AsType[*ResourceError](err); ok {
-		excess := *cmp.Or(e.excess, new(Excess))
+		excess := e.excess
 		excess.Memory = e.resource == limit.Memory
 		if e.user != nil && e.user.id != 0 {
 			excess.Host = e.user.name
 		}
 		return excess
 	}
-	if e, ok := errors.AsType[*SpinError](err); ok && e.excess != nil {
-		return *e.excess
+	if e, ok := errors.AsType[*SpinError](err); ok {
+		return e.excess
 	}
 	return Excess{}
 }

@@ -21,7 +21,6 @@ type Goroutine struct {
 // A DeadlockError tells that every goroutine waits and no event is pending.
 type DeadlockError struct {
 	Goroutines []Goroutine
-	Waits      []Wait // if [World.NoteUses] was called
 	Blocked    []Wait // see [World.Blocked]
 }
 
@@ -33,7 +32,6 @@ func (e *DeadlockError) Error() string {
 type LimitError struct {
 	Limit      time.Duration
 	Goroutines []Goroutine
-	Waits      []Wait // if [World.NoteUses] was called
 	Blocked    []Wait // see [World.Blocked]
 }
 
@@ -50,9 +48,9 @@ type SpinError struct {
 
 	Program string // the installed program that spins, if it is not Go code
 
-	machine uint32  // the number of Host
-	grew    int64   // bytes of memory, if it was heading for that limit
-	excess  *Excess // a pointer, so that the type is comparable
+	machine uint32 // the number of Host
+	grew    int64  // bytes of memory, if it was heading for that limit
+	excess  Excess
 
 	unpriced bool // see holder
 }
@@ -125,14 +123,7 @@ func format(list []Goroutine) string {
 }
 
 func (w *World) deadlock() error {
-	return &DeadlockError{Goroutines: w.describe(), Waits: w.noted(), Blocked: w.Blocked()}
-}
-
-func (w *World) noted() []Wait {
-	if !w.notes {
-		return nil
-	}
-	return w.Waits()
+	return &DeadlockError{Goroutines: w.describe(), Blocked: w.Blocked()}
 }
 
 func (w *World) escaped() error {

@@ -17,7 +17,7 @@ type ResourceError struct {
 	needed   int64    // an amount above max that the run is known to need, or 0
 	user     *Machine // that used the most, or nil if unknown
 	detail   string
-	excess   *Excess // a pointer, so that the type is comparable
+	excess   Excess
 }
 
 var resourceMeanings = [len(limit.Set{})]string{
@@ -78,7 +78,7 @@ func (m *Machine) exceeds(r limit.Resource) {
 	if m.w.excess.Load() == nil {
 		var pc [stackDepth]uintptr
 		runtime.Callers(3, pc[:])
-		excess := &Excess{Samples: []Sample{{Host: m.name, Stack: trimStack(pc[:])}}}
+		excess := Excess{Samples: []Sample{{Host: m.name, Stack: trimStack(pc[:])}}}
 		m.w.exceed(&ResourceError{resource: r, max: m.w.limits[r], user: m, detail: formatStack(pc[:]), excess: excess})
 	}
 }

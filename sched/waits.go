@@ -29,10 +29,7 @@ type User struct {
 
 // NoteUses has the world note which goroutine uses which lock, channel or WaitGroup, for
 // [World.Waits]. That changes nothing in the run. It is called before the world runs.
-func (w *World) NoteUses() {
-	w.notes = true
-	rtNoteUses(w.rt)
-}
+func (w *World) NoteUses() { rtNoteUses(w.rt) }
 
 // Waits returns the goroutines that wait for others, and for whom. It is called in kernel context.
 // A lock that was taken by TryLock, or by the standard library, is nobody's.

@@ -198,7 +198,7 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 		return
 	}
 	e := &SpinError{machine: h.host, After: d.limit, Stack: allStacks()[h.goid], unpriced: h.unpriced}
-	e.excess = &Excess{Samples: b.samples}
+	e.excess = Excess{Samples: b.samples}
 	if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
 		e.grew = grew
 		e.excess.Memory = true

@@ -62,7 +62,6 @@ type World struct {
 	observer  Observer     // or nil
 	firing    bool         // an event is running
 	watchdog  watchdog
-	notes     bool // NoteUses was called
 
 	interrupt atomic.Pointer[error]
 

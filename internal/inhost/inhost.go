@@ -28,7 +28,6 @@ import (
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
 )
@@ -213,11 +212,11 @@ func inHost(t *testing.T) {
 		}
 		current.conclude(t, output(h), cmp.Or(h.Err(), exit))
 	}, dst.Seeds(1), dst.Limit(limit), dst.MaxStall(maxStall()), dst.AllowPanics(), dst.CollectGarbage(),
-		harness.Option[dst.Option](follow))
+		follow)
 }
 
 // follow connects the state of the running seed, and the reports of a hunt, to the harness.
-func follow(o *harness.Options) {
+func follow(o *world.Config) {
 	o.Hooks = &trial.Hooks{
 		Starting: func(r trial.Running) { current = seedState{run: r, writes: lastWrites{}} },
 		Panicked: func(f event.Failure) { current.panic = &f },

@@ -18,7 +18,7 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/sweep/harness"
+	"github.com/dstkit/dst/internal/world"
 )
 
 // profileLogs has a row for each profile, with patterns for the log of a run on three stores.
@@ -114,10 +114,10 @@ func threeStores(w *dst.World) {
 // observe runs threeStores with a profile, or the seeds' own, and passes each run to finished.
 func observe(t *testing.T, profile string, seeds int, finished func(*trial.Outcome)) {
 	t.Helper()
-	dst.Run(t, threeStores, dst.Seeds(seeds), harness.Option[dst.Option](func(o *harness.Options) {
+	dst.Run(t, threeStores, dst.Seeds(seeds), func(o *world.Config) {
 		o.Profile = profile
 		o.Hooks = &trial.Hooks{Finished: finished}
-	}))
+	})
 }
 
 func TestNoKindStarves(t *testing.T) {

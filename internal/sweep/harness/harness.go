@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -80,7 +81,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		set.Race = 0
 		set.Diagnose = ""
 	} else if set.Known != nil {
-		opts.Known = opts.Known.With(set.Known)
+		opts.Known = append(slices.Clip(opts.Known), set.Known)
 	}
 	if opts.Replay != nil && opts.Expect != nil {
 		t.Fatal("dst: Replay does not go with ExpectFailure; to keep a reproduction that does not fail the test, use KnownFailure")
