@@ -19,7 +19,7 @@ func importPackage(t *testing.T) *build.Package {
 	return pkg
 }
 
-// A user has to be able to copy any part of the package, except for the few hooks in simulator.go.
+// A user has to be able to copy any part of the package, except for the few calls in simulator.go.
 // The arguments of one of those come from the table of notices.
 func TestImportsOnlyTheExportedAPI(t *testing.T) {
 	allowed := []string{"github.com/dstkit/dst", "github.com/dstkit/dst/oracle", "github.com/dstkit/dst/internal/base/notice"}

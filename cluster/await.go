@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/event/errlog"
 )
 
 const (
@@ -136,17 +135,14 @@ func (c *Cluster[C]) lastWords(m *member[C]) string {
 	if err := m.Err(); err != nil {
 		words = err.Error()
 	}
-	var lines []string
-	for _, l := range outputOf(m.Host) {
-		lines = append(lines, l.Text)
-	}
-	if len(lines) == 0 {
+	output := outputOf(m.Host)
+	if len(output) == 0 {
 		return words
 	}
 	if c.beforeFaults() { // an error about the arguments comes first, and is followed by the usage
-		words += fmt.Sprintf("; first output: %q", lines[0])
+		words += fmt.Sprintf("; first output: %q", output[0].Text)
 	}
-	return words + fmt.Sprintf("; last output: %q", errlog.Reason(lines))
+	return words + fmt.Sprintf("; last output: %q", reasonIn(output))
 }
 
 func sleep(d time.Duration) {

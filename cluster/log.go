@@ -136,7 +136,7 @@ func (l *logLoad[C]) inspect(nodes []*Node) func() error {
 	reads := new(round)
 	return func() error {
 		return reads.run(len(nodes), func(i int) error {
-			if l.machine != nil && hasRestored(l.machine, nodes[i]) { // only its next command shows where it is
+			if l.machine != nil && l.machine.Restored(nodes[i].Name()) { // only its next command shows where it is
 				return nil
 			}
 			acknowledged := l.acknowledgedEntries()

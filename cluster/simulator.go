@@ -1,11 +1,12 @@
 package cluster
 
 import (
+	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/world"
-	"github.com/dstkit/dst/oracle"
 )
 
 const tcpGivesUp = limit.TCPGivesUp
@@ -25,8 +26,14 @@ func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
 	c.simulator().Notice(kind, detail, args...)
 }
 
-// hasRestored reports whether a node has loaded a snapshot since its last command.
-func hasRestored(model *oracle.Machine, n *Node) bool { return model.Restored(n.Name()) }
+// reasonIn returns the part of a process's output that is most likely to explain its end.
+func reasonIn(output []dst.Line) string {
+	var lines []string
+	for _, l := range output {
+		lines = append(lines, l.Text)
+	}
+	return errlog.Reason(lines)
+}
 
 func (c *Cluster[C]) surveysTraffic() bool { return c.simulator().Quiet() == trial.SurveyTraffic }
 func (c *Cluster[C]) mayBeNoisy() bool     { return c.simulator().Quiet() == trial.AllowNoise }
