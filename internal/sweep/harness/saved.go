@@ -160,6 +160,9 @@ func (rg *regressions) refine(r *run, rep *report.Report, d *diagnose.Result, f 
 	}
 	better = better || f.OldRun // or else its pass after the fix would prove nothing
 	if better && !f.Shared {
+		if f.OldRun {
+			rep.Notes = append(rep.Notes, "it is now saved as "+f.Path+" in the current format")
+		}
 		f.Rate.Improve(rg.rate(rep))
 		if err := rg.write(f, r, rep, d); err != nil {
 			return err
@@ -187,7 +190,7 @@ func (rg *regressions) saveAnew(r *run, rep *report.Report, d *diagnose.Result) 
 	if old.Seed == r.Seed && !old.Shared {
 		f.Path = old.Path
 	}
-	f.Rate = old.Rate
+	f.Inherit(old)
 	if err := rg.write(f, r, rep, d); err != nil {
 		return err
 	}

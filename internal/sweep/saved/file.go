@@ -265,6 +265,22 @@ func scans(_ int, err error) bool { return err == nil }
 
 func comment(line string) string { return "# " + text.OneLine(line) + "\n" }
 
+// remarks returns the lines of comment that the user has added to a file about a failure. The other one has
+// its message, and is the first if the words have changed.
+func (s *Failure) remarks(f *event.Failure) (lines string) {
+	comments := s.comments()
+	own := max(0, slices.IndexFunc(comments, func(c string) bool { return summarizes(c, f.Message) }))
+	for i, c := range comments {
+		if i != own {
+			lines += comment(c)
+		}
+	}
+	return lines
+}
+
+// Inherit gives a new file the rate and the comments of one that it is about to replace.
+func (s *Failure) Inherit(old *Failure) { s.Rate, s.body = old.Rate, old.body }
+
 // Write stores the failure in the current format.
 func (s *Failure) Write() error { return artifact.WriteString(s.Path, 0o644, s.text()) }
 
@@ -320,7 +336,7 @@ func (s *Failure) Set(plan *trial.Plan, scenario *point.Scenario, mode trial.Mod
 	s.Plan, s.Scenario, s.Mode, s.Symptom = plan, scenario, mode, c
 	s.Version = version
 	s.OldRun = false
-	s.body = comment(cause.Summary(f.Message))
+	s.body = comment(cause.Summary(f.Message)) + s.remarks(f)
 	s.body += fmt.Sprintf(failureLine+"\n", c.Kind, c.Function, c.Subject, c.Place.File, c.Place.Line, c.Text)
 	if scenario != nil {
 		for _, step := range scenario.Steps {

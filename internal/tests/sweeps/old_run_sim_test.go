@@ -62,9 +62,15 @@ func TestFruitlessSearchKeepsOldFailure(t *testing.T) {
 func TestOldFailureThatFailsIsRenewed(t *testing.T) {
 	t.Parallel()
 	p := releasedProject(t, "lose", "v4")
-	p.run().Has(t, "--- FAIL: TestChild/kept=14", "the datagram is lost").HasNot(t, "out of date")
-	if got := p.read(saved14); !strings.HasPrefix(got, "dst saved failure 15\n# under 12 of 500 seeds\n") {
+	const remark = "# found in the review of the retry loop\n"
+	p.write(saved14, remark+p.read(saved14))
+	p.run().Has(t, "--- FAIL: TestChild/kept=14", "the datagram is lost", "it is now saved as "+saved14).HasNot(t, "out of date")
+	got := p.read(saved14)
+	if !strings.HasPrefix(got, "dst saved failure 15\n# under 12 of 500 seeds\n") {
 		t.Errorf("want the current version with the same rate, got\n%s", got)
+	}
+	if !strings.Contains(got, remark) || strings.Count(got, "\n# ") != 3 {
+		t.Errorf("want the rate, the message and the user's comment, got\n%s", got)
 	}
 	p.run().Has(t, "--- FAIL: TestChild/kept=14", "the datagram is lost")
 	p.run("FIXED=1", "-test.v").Passes(t).Says(t, "--- PASS: TestChild/kept=14").HasNot(t, "out of date")
@@ -77,5 +83,17 @@ func TestFruitlessSearchKeepsOldFuzzInput(t *testing.T) {
 		Says(t, "--- SKIP: FuzzLose/a2e798522acb90c0", "--- PASS: FuzzLose/seed#0", oldRun, "remove the file")
 	if corpus, err := os.ReadDir(filepath.Join(p.dir, "testdata/fuzz/FuzzLose")); len(corpus) != 1 {
 		t.Errorf("got the corpus %v, %v; want only the old input", corpus, err)
+	}
+}
+
+func TestSearchKeepsCommentsOfOldFailure(t *testing.T) {
+	t.Parallel()
+	const dir, remark = "testdata/dst/TestChild+math/", "# see the postmortem\n"
+	p := releasedProject(t, "released-numbers", "numbers-b6fa01df")
+	p.write(dir+"558", p.read(dir+"558")+remark)
+	p.run("-test.run=TestChild/math", "-dst.seeds=kept").Has(t, "it is now saved as")
+	files, err := os.ReadDir(filepath.Join(p.dir, dir))
+	if err != nil || len(files) != 1 || !strings.Contains(p.read(dir+files[0].Name()), remark) {
+		t.Errorf("want one file with the user's comment, got %v, %v", files, err)
 	}
 }
