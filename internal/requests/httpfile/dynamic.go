@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -143,8 +145,11 @@ func (f *File) getenv(source, name string) (string, error) {
 		return "", expected(name+" in the container", "it only outside", "add -env "+name)
 	}
 	found := "no such variable"
-	if err != nil {
-		found = err.Error()
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		found = "no such file"
+	case err != nil:
+		return "", err
 	}
 	return "", expected(name+" in "+place, found, "set it there, or write a fixed value")
 }

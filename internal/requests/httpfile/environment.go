@@ -45,10 +45,11 @@ func readJSON(path string, v any) error {
 	if err == nil {
 		data, err = textfile.Normalize(data)
 	}
-	if err == nil {
-		plain := trailingComma.ReplaceAllString(withoutComments(string(data)), "$1$2")
-		err = json.Unmarshal([]byte(plain), v)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
 	}
+	plain := trailingComma.ReplaceAllString(withoutComments(string(data)), "$1$2")
+	err = json.Unmarshal([]byte(plain), v)
 	_, otherMember := errors.AsType[*json.UnmarshalTypeError](err) // such as "$schema"
 	if err != nil && !otherMember {
 		return fmt.Errorf("%s: %w", path, expected("JSON", excerpt(err.Error()), "correct or remove the file"))

@@ -60,7 +60,7 @@ func readSchema(w *dst.World, s service.Server) string {
 		data, err = text.Normalize(data)
 	}
 	if err != nil {
-		w.Fatalf("cannot read the schema of %s: %v", s.Host, err)
+		w.Fatalf("cannot read %s, the schema of %s: %v", s.Schema, s.Host, err)
 	}
 	return string(data)
 }

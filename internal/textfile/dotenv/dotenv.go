@@ -32,6 +32,9 @@ var (
 	assignedName  = regexp.MustCompile(`(?m)^[\s\pZ]*(?:export\s+)?([^\s\pZ=:]+)[\s\pZ]*[=:]`)
 	escapedDollar = regexp.MustCompile(`(?m)^[\w. -]+=[^'"#\n]*\\\$`)
 
+	// quotedValue matches an assignment with quotes, and any text after them, which the parser would drop.
+	quotedValue = regexp.MustCompile(`(?ms)^[\w. -]+[=:][ \t]*(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')[ \t]*([^\s#])?`)
+
 	// missedComment matches a comment after a tab or an empty value, which the parser would keep in the value.
 	missedComment = regexp.MustCompile(`(?m)^([\w. -]+=)(?: +|([^'"\n]*?)\t)#.*`)
 )
@@ -55,6 +58,12 @@ func Read(path string) ([]string, error) {
 	}
 	source := missedComment.ReplaceAllString(string(data), "$1$2")
 	source += "\n" // the parser takes a final name without a newline for a value
+
+	for _, match := range quotedValue.FindAllStringSubmatchIndex(source, -1) {
+		if rest := match[2]; rest >= 0 {
+			return nil, fmt.Errorf("%s:%d: expected the end of the line after a closing quote, found more text; quote the whole value", path, lineAt(source, rest))
+		}
+	}
 
 	var references []string
 	values, err := compose.UnmarshalWithLookup(source, func(name string) (string, bool) {
