@@ -183,7 +183,7 @@ func (p *Process) describe(stacks map[uint64]string) (list []Goroutine) {
 var plumbing = []string{
 	"runtime.gopark", "runtime.goparkunlock", "runtime.sigpanic",
 	"github.com/dstkit/dst/sched.rt", "github.com/dstkit/dst/sched.(*Waiter)", "github.com/dstkit/dst/sched.(*World).",
-	"github.com/dstkit/dst/internal/kernel.", "internal/poll.dst", "syscall.dst",
+	"github.com/dstkit/dst/internal/kernel.", "github.com/dstkit/dst/internal/world.", "internal/poll.dst", "syscall.dst",
 }
 
 func isPlumbing(function string) bool {

@@ -210,6 +210,9 @@ func init() {
 	child.Tests["deadlock"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { <-make(chan int) }, dst.Seeds(1))
 	}
+	child.Tests["deadlock on a host"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { w.Host("a").Do(func() { <-make(chan int) }) }, dst.Seeds(1))
+	}
 	child.Tests["limit"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) { time.Sleep(time.Hour) }, dst.Seeds(1), dst.Limit(time.Minute))
 	}
@@ -239,6 +242,7 @@ func init() {
 // What the scheduler stops a run for fails the seed, not the process.
 func TestStopped(t *testing.T) {
 	child.Run(t, "deadlock").Has(t, "seed 1 failed at 0.0", "deadlock: every goroutine waits and no event is pending", "chan receive", "rerun: ")
+	child.Run(t, "deadlock on a host").Has(t, "dst.(*Host).Do").HasNot(t, "internal/world.(*Host).await")
 	child.Run(t, "limit").Has(t, "still running after 1m0s of virtual time", "sleep", "rerun: ")
 	child.Run(t, "escape").Has(t, "escape: a goroutine outside of the simulation", "rerun: ")
 	child.Run(t, "bodypanic", "-test.v").Has(t, "the test itself panicked: seed 1 is bad", "run_sim_test.go:", "before", "seed 2 is bad", "--- FAIL: TestChild/seed=2").HasNot(t, "dst.panicked")
