@@ -1,6 +1,8 @@
 package dst
 
 import (
+	"fmt"
+
 	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/simfs"
 )
@@ -38,6 +40,9 @@ func (h *Host) CopyFile(from, to string) *Host {
 // Worlds do not nest, so the first time that a test process needs a directory, the current run is
 // abandoned and its body starts again. If build fails, the seed ends as with [World.Fatalf].
 func (h *Host) CacheDir(dir, key string, build func(w *World, h *Host)) *Host {
+	if build == nil {
+		panic(fmt.Sprintf("dst: CacheDir(%q) of host %q: expected a function that builds it, found nil", dir, h.Name()))
+	}
 	h.impl().CacheDir(dir, key, func(w *world.World, h *world.Host) { build((*World)(w), (*Host)(h)) })
 	return h
 }

@@ -76,10 +76,9 @@
 //   - The test calls [World.Failf], [World.Fatalf] or a method such as t.Error.
 //   - A check of [World.Always], [World.Eventually] or [Workload.Checks] fails.
 //   - The body or a host panics, or has a fatal error. The other hosts keep running.
-//   - A host has a runtime error, and a catch-all such as net/http recovers from it.
-//   - A host's main returns an error, unless the host is being stopped or a disk fault excuses it.
-//   - A program of [Main] or [Command] exits with a nonzero status, unless a fault excuses it; see
-//     [RestartPolicy].
+//   - A catch-all, such as that of net/http, recovers a host's panic.
+//   - A host's main returns an error or exits with a nonzero status, or a server exits while it is needed,
+//     unless a fault excuses that and the host comes back; see [RestartPolicy].
 //   - The world deadlocks: every goroutine is blocked, and no timer or packet is pending.
 //   - The world livelocks: a loop only burns time, or a service retries after a fault without a pause
 //     or a bound. A limit on steps in [Resources] turns off this check.
@@ -89,9 +88,8 @@
 //   - The body, which belongs to no host, makes a network call.
 //   - With [Twice], the two runs of the seed differ.
 //
-// If a host's main is a function, os.Exit and log.Fatal normally end only its process, and
-// [Host.Err] returns the status. Under [World.Chaos], such an exit is judged like a program's. A
-// system call that is not simulated returns an error to Go code, and does not itself fail the seed.
+// On a host, os.Exit and log.Fatal end only its process, and [Host.Err] returns the status. A system call
+// that is not simulated returns an error to Go code, and does not itself fail the seed.
 //
 // Run prints the first failure of each check at once, with the command that reruns it. It then
 // minimizes and diagnoses the failures. The test's output ends with one block for each cause: the

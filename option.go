@@ -177,9 +177,9 @@ func Avoid(faults string) Option {
 //		end`))
 //
 // The faults of the text replace those of [World.Chaos], also under package cluster. The test runs
-// this failure in place of its default seeds. If an edit has removed the point of a fault, it searches
-// other seeds for the failure, and is skipped with a notice if it finds none. Replay panics if the
-// text is invalid.
+// this failure in place of its default seeds. If an edit has removed the point of a fault, or a text up to
+// version 11 passes, it searches other seeds for the failure, and is skipped with a notice if it finds none.
+// Replay panics if the text is invalid.
 func Replay(seed uint64, failure string) Option {
 	f := saved.Inline(seed, failure)
 	if err := cmp.Or(f.Err, f.Suspect); err != nil {

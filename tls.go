@@ -8,8 +8,8 @@ import (
 	"github.com/dstkit/dst/internal/world"
 )
 
-// CAFile is the path of the system roots on every host. The file holds the certificate of the
-// simulation's certificate authority, so hosts trust [World.Certificate], [Host.WriteCertificate]
+// CAFile, /etc/ssl/certs/ca-certificates.crt, has the system roots of every host: the certificate of the
+// simulation's certificate authority. So hosts trust [World.Certificate], [Host.WriteCertificate]
 // and [World.HTTPS] without any setup. A test may overwrite it.
 const CAFile = world.CAFile
 
