@@ -30,7 +30,7 @@ func (w lateWorld) lateness() time.Duration {
 // request returns how late the response is.
 func (w lateWorld) request() time.Duration {
 	sched.Enter()
-	w.World.Requested(w.server)
+	w.Requested(w.server)
 	sched.Leave()
 	return w.lateness()
 }

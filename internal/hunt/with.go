@@ -177,7 +177,7 @@ func setOption(s *wire.Server, key, value string) error {
 func splitWords(s string) ([]string, error) {
 	parser := shellwords.NewParser()
 	parser.SetExcludeSeparators([]rune(";&|<>()`")...)
-	words, err := parser.Parse(s)
+	words, err := parser.Parse(s) //dst:ignore escape it runs commands only with ParseBacktick
 	if err != nil {
 		return nil, errors.New("expected a closing quote, or a character after the last backslash")
 	}

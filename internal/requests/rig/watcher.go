@@ -207,7 +207,7 @@ func (w *watcher) act(s *session, v *track.Visit, i int, verdict *point.Verdict)
 		win.target = s
 	case !v.Rejectable():
 		win.outcome.Obstacle = v.Obstacle()
-		s.Connection.ResetClient()
+		s.ResetClient()
 	case win.trial.Action == wire.Deadlock:
 		v.Reject(verdict, point.Deadlock)
 		s.begin = nil
@@ -251,7 +251,7 @@ func (w *watcher) responding(s *session, v *track.Visit, verdict *point.Verdict)
 	case win.trial.Action == wire.Cut && result.SecondRow > 0:
 		verdict.Send, win.cut = slices.Clone(write[:result.SecondRow]), s
 	default:
-		s.Connection.ResetClient()
+		s.ResetClient()
 	}
 }
 
