@@ -14,7 +14,7 @@ import (
 // it stays down. With [RestartAlways], it boots again in both cases.
 func (h *Host) Crash() { h.impl().Crash() }
 
-// PowerLoss is the loss of power: the process is gone as with Crash, the
+// PowerLoss cuts the host's power: the process is gone as with Crash, the
 // network meets silence instead of closed ports until the host boots, and what
 // was not synced to disk is kept or lost as the seed decides (see package simfs).
 // A host that is down, but not for this reason, loses power too.

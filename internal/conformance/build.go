@@ -19,7 +19,7 @@ import (
 type Builder struct {
 	Toolchain *seam.Toolchain
 	GOROOT    string // of simulation builds
-	Module    string // folder of this module
+	Module    string // directory of this module
 	Dir       string // for what is built
 	dst       string
 }

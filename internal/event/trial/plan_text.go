@@ -126,7 +126,9 @@ func (p *Plan) UnmarshalText(data []byte) error {
 			}
 			var delay time.Duration
 			if c == sched.ChooseStall {
-				if delay, err = time.ParseDuration(f[5]); err != nil || f[4] != "for" || delay <= 0 || delay > 10*sched.DefaultLimit {
+				delay, err = time.ParseDuration(f[5])
+				inRange := delay > 0 && delay <= 10*sched.DefaultLimit
+				if err != nil || f[4] != "for" || !inRange {
 					return fmt.Errorf(`line %d: expected "keep stall KEY N for DURATION", with a duration such as 12ms, found %q`, i+1, line)
 				}
 				f = f[:4]

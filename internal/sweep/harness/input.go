@@ -70,7 +70,11 @@ func (se *session) request(in input) trial.Input {
 // perhaps under another name. A file that still applies stays, since the run may have another bug with
 // its symptom. Under -dst.verify, the user has tried to fix the file's bug. An old run never applies.
 func (se *session) replacesFile(in input) bool {
-	return in.searched && (in.aimed == nil || se.set.Verify || in.file.OldRun)
+	if !in.searched {
+		return false
+	}
+	stillApplies := in.aimed != nil && !in.file.OldRun
+	return !stillApplies || se.set.Verify
 }
 
 // commandsOf returns the commands that run an input.
