@@ -31,7 +31,7 @@ func register(o witness.Oracle) {
 func newRecorder(ask func([]op) iter.Seq[question]) *recorder {
 	r := new(recorder)
 	register(witness.Oracle{Conclude: func() witness.Conclusion {
-		c := witness.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs)}
+		c := witness.Conclusion{Checked: r.asked, Compared: len(r.ops), Informed: slices.ContainsFunc(r.ops, op.informs)}
 		returned := r.verdict
 		if r.asked && returned == nil {
 			_ = r.check(ask) // it sets the verdict
@@ -87,7 +87,7 @@ func (e *Effects[K]) violations() []error {
 
 // conclude leaves out missing and partial effects, which the end of the run may have cut off.
 func (e *Effects[K]) conclude(w witness.World) witness.Conclusion {
-	c := witness.Conclusion{Checked: e.r.asked, Informed: e.informed, Returned: cmp.Or(e.r.verdict, e.r.compared)}
+	c := witness.Conclusion{Checked: e.r.asked, Compared: len(e.r.ops), Informed: e.informed, Returned: cmp.Or(e.r.verdict, e.r.compared)}
 	if e.r.asked && e.r.verdict == nil && len(e.observed) > 0 {
 		c.Violation = e.audit(w, e.observed).lasting(e.promise)
 	}

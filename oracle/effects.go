@@ -214,9 +214,9 @@ func (a *audit[K]) unwanted() error {
 	for _, id := range a.found {
 		switch list := a.requests[id]; {
 		case len(list) == 0:
-			return a.violation(nil, "invented effect", "%s is present, but was never requested", show(id))
+			return a.violation(nil, "invented effect", "%s is present, but was never requested", subject{id})
 		case !slices.ContainsFunc(list, func(o op) bool { return o.outcome != failed }):
-			return a.violation(list, "refused effect", "%s is present, but its request was refused", show(id))
+			return a.violation(list, "refused effect", "%s is present, but its request was refused", subject{id})
 		}
 	}
 	return nil
@@ -225,7 +225,7 @@ func (a *audit[K]) unwanted() error {
 func (a *audit[K]) repeated() error {
 	for _, id := range a.found {
 		if n := a.count[id]; n > 1 {
-			return a.violation(a.requests[id], "repeated effect", "%s is present %d times", show(id), n)
+			return a.violation(a.requests[id], "repeated effect", "%s is present %d times", subject{id}, n)
 		}
 	}
 	return nil
@@ -247,7 +247,7 @@ func (a *audit[K]) reordered() error {
 		for _, o := range list {
 			// A retry may restore an effect that a power loss has taken.
 			if o.outcome == done && o.ret < latest.call && !a.losable[o.id] {
-				return a.violation([]op{o, latest}, "reordered effect", "%s precedes %s, which had been acknowledged before its request", show(leading), show(id))
+				return a.violation([]op{o, latest}, "reordered effect", "%s precedes %s, which had been acknowledged before its request", subject{leading}, subject{id})
 			}
 		}
 		if first := list[slices.IndexFunc(list, func(o op) bool { return o.outcome != failed })]; first.call > latest.call {
@@ -271,7 +271,7 @@ func (a *audit[K]) partial() error {
 			})
 		})
 		if present >= 0 {
-			return a.violation([]op{o}, "partial effect", "%s is present, but %s of the same request is missing", show(ids[present]), show(ids[absent]))
+			return a.violation([]op{o}, "partial effect", "%s is present, but %s of the same request is missing", subject{ids[present]}, subject{ids[absent]})
 		}
 	}
 	return nil
@@ -292,9 +292,9 @@ func (a *audit[K]) missing() error {
 	case 0:
 		return nil
 	case 1:
-		return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present", show(lost[0]))
+		return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present", subject{lost[0]})
 	}
-	return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present (%d are missing in all)", show(lost[0]), len(lost))
+	return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present (%d are missing in all)", subject{lost[0]}, len(lost))
 }
 
 func (a *audit[K]) violation(requests []op, kind, format string, args ...any) error {
@@ -308,6 +308,11 @@ func (a *audit[K]) violation(requests []op, kind, format string, args ...any) er
 		}
 		return text
 	}, "")
+	for _, arg := range args {
+		if id, ok := arg.(subject); ok {
+			v.subjects = append(v.subjects, id.value)
+		}
+	}
 	v.guarantee = kind
 	v.headline = kind + ": " + fmt.Sprintf(format, args...)
 	return v

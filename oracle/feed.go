@@ -116,7 +116,7 @@ func (f *Feed) Check() error {
 }
 
 func (f *Feed) conclude() witness.Conclusion {
-	c := witness.Conclusion{Checked: f.r.asked, Informed: slices.ContainsFunc(f.r.ops, op.informs), Returned: f.r.verdict}
+	c := witness.Conclusion{Checked: f.r.asked, Compared: len(f.r.ops), Informed: slices.ContainsFunc(f.r.ops, op.informs), Returned: f.r.verdict}
 	if c.Checked && f.r.verdict == nil {
 		c.Violation = f.Check()
 	}

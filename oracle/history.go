@@ -66,7 +66,7 @@ func (h *history[T]) check() error {
 }
 
 func (h *history[T]) conclude() witness.Conclusion {
-	c := witness.Conclusion{Checked: h.r.asked, Informed: slices.ContainsFunc(h.r.ops, op.informs), Returned: cmp.Or(h.r.verdict, h.r.compared)}
+	c := witness.Conclusion{Checked: h.r.asked, Compared: len(h.r.ops), Informed: slices.ContainsFunc(h.r.ops, op.informs), Returned: cmp.Or(h.r.verdict, h.r.compared)}
 	if c.Checked && h.r.verdict == nil {
 		c.Violation = h.check()
 	}

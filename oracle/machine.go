@@ -88,7 +88,7 @@ type breach struct {
 func NewMachine() *Machine {
 	m := &machineRecord{entries: map[uint64]*entry{}, positions: map[string]position{}, leaders: map[uint64]step{}, violations: map[string]bool{}}
 	register(witness.Oracle{Conclude: func() witness.Conclusion {
-		return witness.Conclusion{Checked: true, Informed: len(m.entries)+len(m.leaders) > 0}
+		return witness.Conclusion{Checked: true, Compared: len(m.entries), Informed: len(m.entries)+len(m.leaders) > 0}
 	}})
 	return &Machine{machineRecord: m}
 }

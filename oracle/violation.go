@@ -3,10 +3,13 @@ package oracle
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // A Violation is an error about operations that contradict each other: no order of them
@@ -19,6 +22,7 @@ type Violation struct {
 	core      []op   // those of Ops
 	headline  string // replaces the usual first line
 	guarantee string
+	subjects  []any // the IDs that the headline names, or nil if it is about the values of all operations
 }
 
 // Guarantee returns the name of what was violated, such as "durability". dst gives each guarantee its own row
@@ -53,6 +57,41 @@ func (v *Violation) Error() string {
 	}
 	return b.String()
 }
+
+// As tells dst which values the violation is about, so that a report can follow them through the run.
+func (v *Violation) As(target any) bool {
+	list, ok := target.(*witness.Mentions)
+	if !ok {
+		return false
+	}
+	for _, o := range v.core {
+		for _, value := range v.valuesOf(o) {
+			text := fmt.Sprint(value)
+			m := witness.Mention{Text: text, From: o.at, To: max(o.at, o.end)}
+			if i := slices.IndexFunc(*list, func(old witness.Mention) bool { return old.Text == text }); i >= 0 {
+				m.From = (*list)[i].From
+				*list = slices.Delete(*list, i, i+1)
+			}
+			*list = append(*list, m)
+		}
+	}
+	return true
+}
+
+// valuesOf returns the subjects, or else the value of an operation if that is a string or an integer.
+func (v *Violation) valuesOf(o op) []any {
+	value := reflect.ValueOf(o.value)
+	isScalar := value.Kind() == reflect.String || value.CanInt() || value.CanUint()
+	if v.subjects == nil && isScalar && !value.IsZero() {
+		return []any{o.value}
+	}
+	return v.subjects
+}
+
+// A subject is an ID in a headline.
+type subject struct{ value any }
+
+func (s subject) String() string { return show(s.value) }
 
 // violates gives the violation a guarantee, and a headline that names it.
 func (v *Violation) violates(guarantee, problem string) {

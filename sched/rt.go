@@ -118,7 +118,7 @@ type goroutineInfo struct {
 	id     uint32
 	host   uint32
 	reason string
-	on     [4]uintptr // locks, channels and the like that it waits for
+	on     [8]uintptr // locks, channels and the like that it waits for
 	left   uint32     // of a WaitGroup: how many are not done
 	_      uint32
 	parked int64       // when it last blocked

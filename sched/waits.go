@@ -17,8 +17,8 @@ type Wait struct {
 	Since   int64 // the virtual time at which it blocked
 }
 
-// A User is a goroutine that another one waits for: it has the lock, or it has used the channel or
-// the WaitGroup before.
+// A User is a goroutine that another one waits for: it has the lock, or it has used the WaitGroup or
+// the other end of the channel before. The receivers of a goroutine's last send count too.
 type User struct {
 	Process string
 	Number  uint32

@@ -62,7 +62,9 @@ func (q *inquiry) requirements(d *report.Diagnosis) *cause.Requirements {
 	if c.Line == "" && !c.IsFaultFree() && len(q.chatter) == 0 {
 		c.Request = interruptedRequest(d.Evidence)
 	}
-	c.Lock = q.deadlockedLine(d.Evidence)
+	if q.waiting() || q.failure.Kind == event.Leak {
+		c.Lock = q.deadlockedLine()
+	}
 	tested := d.Complete || d.Leads && d.Evidence[0].Proof == report.Required
 	if len(c.Faults) > 0 {
 		c.Unproven = q.doubtsFaults() || !tested || !q.showsFaults(d.Evidence)
@@ -84,24 +86,6 @@ func interruptedRequest(evidence []report.Evidence) string {
 	}
 	request := cmp.Or(m.Request, m)
 	return strings.TrimSpace(event.Shape(request.Text) + " " + request.Line)
-}
-
-// deadlockedLine returns the first line that has acquired a lock of the failure's deadlock, or "".
-func (q *inquiry) deadlockedLine(evidence []report.Evidence) string {
-	i := slices.IndexFunc(evidence, func(v report.Evidence) bool { return v.Topic == report.Deadlock })
-	kind := q.failure.Kind
-	isAboutWaiting := kind == event.Leak || kind == event.Hang || kind == event.TimedOut
-	if i < 0 || !isAboutWaiting {
-		return ""
-	}
-	var lines []string
-	for _, e := range evidence[i].Events {
-		if e.Blocked.Locking() && len(e.For) > 0 {
-			lines = append(lines, e.For[0].Line)
-		}
-	}
-	slices.Sort(lines)
-	return cmp.Or(lines...)
 }
 
 // showsFaults reports whether reruns have shown that the failure needs each of its faults of Chaos.

@@ -67,32 +67,42 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		q.evidence = slices.DeleteFunc(q.evidence, q.isAside)
 	}
 	for i, v := range q.evidence {
-		addStacks(&q.evidence[i])
+		q.evidence[i].Stacks = addStacks(v.Stacks, v.Events)
 		if v.Repeats > 0 {
 			q.evidence[i].Clause += fmt.Sprintf(" (%d times)", v.Repeats+1)
 		}
 	}
 	d := &report.Diagnosis{
 		Evidence: q.evidence, Complete: !q.search.Expired(), Runs: q.search.AllRuns(), Stall: shrink.Stalled(q.search.Made()),
-		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
+		Failure: q.failure, Account: q.account(slices.DeleteFunc(q.facts(), q.repeatsEvidence)),
 	}
+	q.completeTimeline(&d.Account)
 	if d.Kind = q.flakiness(); q.drawn() {
 		d.Stall = 0
 	}
 	d.Leads = len(q.evidence) > 0 && topicOf(&q.evidence[0]).leads(q, &q.evidence[0])
-	d.Headline = q.headline(d)
+	d.Headline, d.Remark = d.Best(), q.remark(d)
+	if d.Leads {
+		d.Headline = q.headline(d)
+	}
 	return d
 }
 
-// addStacks adds the stacks of the first events that show some evidence.
-func addStacks(v *report.Evidence) {
+// repeatsEvidence reports whether a fact is about a damaged file of which the evidence says more.
+func (q *inquiry) repeatsEvidence(f report.Fact) bool {
+	return f.Subject == report.FileState && (!f.Linked || q.covered(f.Events[0]))
+}
+
+// addStacks adds the stacks of the first of some events to a list.
+func addStacks(list []report.Stack, events []*event.Event) []report.Stack {
 	const most = 6
-	for _, e := range v.Events {
-		known := slices.ContainsFunc(v.Stacks, func(s report.Stack) bool { return slices.Equal(s.Frames, e.Stack) })
-		if len(e.Stack) > 0 && !known && len(v.Stacks) < most {
-			v.Stacks = append(v.Stacks, report.Stack{Title: e.String(), Frames: e.Stack})
+	for _, e := range events {
+		known := slices.ContainsFunc(list, func(s report.Stack) bool { return slices.Equal(s.Frames, e.Stack) })
+		if len(e.Stack) > 0 && !known && len(list) < most {
+			list = append(list, report.Stack{Title: e.String(), Frames: e.Stack})
 		}
 	}
+	return list
 }
 
 // compare adds to d how the run differs from milder ones.

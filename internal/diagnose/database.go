@@ -91,14 +91,14 @@ func (q *inquiry) addMentioned(all []*transaction) {
 
 // findRecovered returns the database servers that have not failed by themselves. Their files are
 // their own business: a database expects to lose what it has not synced.
-func (q *inquiry) findRecovered() map[string]bool {
+func (s *scene) findRecovered() map[string]bool {
 	servers := map[string]bool{}
-	for _, e := range q.past {
-		if e.Role == event.Command && slices.Contains(q.run.Installed, e.To) {
+	for _, e := range s.past {
+		if e.Role == event.Command && slices.Contains(s.run.Installed, e.To) {
 			servers[e.To] = true
 		}
 	}
-	for _, e := range q.past {
+	for _, e := range s.past {
 		if e.Fate == event.Aborted || e.Fate == event.Panicked {
 			delete(servers, e.Host)
 		}
@@ -107,7 +107,7 @@ func (q *inquiry) findRecovered() map[string]bool {
 }
 
 // isOwnFile reports whether an event is about a file of a database that has recovered.
-func (q *inquiry) isOwnFile(e *event.Event) bool { return e.File != "" && q.recovered[e.Host] }
+func (s *scene) isOwnFile(e *event.Event) bool { return e.File != "" && s.recovered[e.Host] }
 
 // sharedWords counts the words of the failure message that occur in an anomaly's statements.
 func (q *inquiry) sharedWords(a report.Evidence) (n int) {

@@ -17,7 +17,7 @@ func explain(exchanges ...string) string { return explainEvery(100*time.Millisec
 
 // explainEvery is explain with another interval. The failure follows the last exchange by as much.
 func explainEvery(interval time.Duration, exchanges ...string) string {
-	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Duration(len(exchanges)+1) * interval, Message: "got NOSCRIPT No matching script"}}
+	q := &inquiry{scene: scene{run: new(event.Run), failure: event.Failure{At: time.Duration(len(exchanges)+1) * interval, Message: "got NOSCRIPT No matching script"}}}
 	for i, exchange := range exchanges {
 		hosts, rest, _ := strings.Cut(exchange, " ")
 		client, server, _ := strings.Cut(hosts, ">")

@@ -316,7 +316,7 @@ func at(e *event.Event) string {
 	if e.Line == "" {
 		return ""
 	}
-	where := e.Line
+	where := e.Place()
 	if e.Via != "" {
 		where += " via " + e.Via
 	}

@@ -1,6 +1,6 @@
-// Package diagnose finds out why a run failed. It minimizes the run, records its events, and tests
-// by further reruns which faults the failure needs. It knows nothing about any particular program,
-// and calls something required only if the test passed without it.
+// Package diagnose finds out why a run failed. [Observe] reads the facts off one recorded run. [Diagnose]
+// minimizes the run, and tests by further reruns which faults the failure needs. The package knows nothing
+// about any particular program, and calls something required only if the test passed without it.
 package diagnose
 
 import (
@@ -92,17 +92,12 @@ type inquiry struct {
 	start  time.Time
 	cost   time.Duration // the CPU time of the failing run
 
-	shown     *trial.Outcome  // the minimized run
-	failure   event.Failure   // of the minimized run
-	run       *event.Run      // the minimized run
-	past      []*event.Event  // its events up to the failure
-	values    []string        // see findValues
-	recovered map[string]bool // see findRecovered
+	scene                    // of the minimized run
+	shown     *trial.Outcome // likewise
 	chatter   map[route]bool
 	needs     []need // see testDecisions
 	inputs    shrink.Inputs
-	unaided   bool         // it needs none of the faults that the test injects itself
-	waiter    *event.Event // a blocked goroutine that serves a call of the test, or nil
+	unaided   bool // it needs none of the faults that the test injects itself
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Input   // the nearest run that passes, or nil
@@ -167,6 +162,7 @@ func Diagnose(c Case) (*Result, error) {
 	if err := q.reduce(); err != nil {
 		return nil, err
 	}
+	q.recordAttempt()
 	q.gather(topics)
 	d := q.conclude()
 	d.Minimized = q.shown.Fingerprint() != c.Failed.Fingerprint()
@@ -234,16 +230,20 @@ func (q *inquiry) recordMinimized() error {
 	return nil
 }
 
+// recordAttempt adds to the minimized run the goroutines during its failing attempt, whose time was unknown before.
+func (q *inquiry) recordAttempt() {
+	mayHaveWaited := q.failure.Kind == event.TimedOut || q.failure.Kind == event.FailedCheck
+	if !mayHaveWaited || q.failure.Goroutine != 0 {
+		return
+	}
+	in := trial.Input{Plan: new(q.search.Plan()), Scenario: q.search.Scenario()}
+	again := q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true, Attempt: q.failure.LastAttempt()}})
+	q.run.Attempt, q.run.Attempter = again.Events.Attempt, again.Events.Attempter
+}
+
 // examine makes a run the subject of all evidence.
 func (q *inquiry) examine(run *event.Run, failure event.Failure) {
-	q.run, q.failure = run, failure
-	for i, e := range q.run.Events {
-		if e.Kind == event.Check && e.At >= failure.At {
-			q.past = q.run.Events[:i+1]
-			break
-		}
-	}
-	q.values, q.recovered = q.findValues(), q.findRecovered()
+	q.scene = newScene(run, failure)
 	q.chatter = q.findChatter()
 }
 

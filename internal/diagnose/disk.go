@@ -72,18 +72,9 @@ type loss struct {
 
 // explainLostData adds what power losses took from the files that were read afterwards.
 func (q *inquiry) explainLostData() {
-	const most = 1000 // changes of one power loss to look at, since each takes a pass over the events
 	var list []loss
-	seen := map[time.Duration]int{}
-	for i, e := range q.past {
-		if e.Kind != event.Loss && e.Kind != event.Name || seen[e.At] == most {
-			continue
-		}
-		seen[e.At]++
-		reader, directness := findReader(e, q.past[i+1:])
-		if reader == nil {
-			continue
-		}
+	for _, l := range q.losses() {
+		e := l.change
 		required := slices.ContainsFunc(q.needs, func(n need) bool {
 			other := func(d sched.Decision) bool {
 				effect := q.run.Effects[d]
@@ -94,8 +85,8 @@ func (q *inquiry) explainLostData() {
 		if q.isOwnFile(e) && !required {
 			continue
 		}
-		named := strings.Contains(q.failure.Message, path.Base(e.File))
-		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At), -int(reader.At)}})
+		l.score = append([]int{unless(required)}, l.score...)
+		list = append(list, l)
 	}
 	slices.SortStableFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
 	for i := 0; len(list) > 0; i++ {

@@ -15,7 +15,7 @@ import (
 // Three hosts lose power at once, and minimization has had no time to undo the harmless losses.
 func TestBlamesOnlyTheHostWhoseLossMatters(t *testing.T) {
 	for _, filesPerHost := range []int{1, 10} {
-		q := &inquiry{Case: Case{Failed: new(trial.Outcome)}, run: &event.Run{Effects: map[sched.Decision]*event.Event{}}}
+		q := &inquiry{Case: Case{Failed: new(trial.Outcome)}, scene: scene{run: &event.Run{Effects: map[sched.Decision]*event.Event{}}}}
 		var made []sched.Decision
 		for _, host := range []string{"a", "b", "c"} {
 			lost := &event.Event{Kind: event.Loss, Host: host, File: "/data"}

@@ -11,18 +11,25 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// headline summarizes a diagnosis. CI reports show nothing else, so it has to stand alone.
+// headline states the evidence that leads a diagnosis. CI reports show little else, so it has to stand alone.
 func (q *inquiry) headline(d *report.Diagnosis) string {
+	switch v := &d.Evidence[0]; {
+	case v.Topic == report.Input:
+		return lead(v, failsGiven)
+	case v.Proof == report.Required && q.doubtsFaults():
+		return lead(v, failsAfter) + q.otherFaults() + " It passes under other timings, with and without that fault, which may only shift the run."
+	default:
+		return lead(v, failsBecause) + q.otherFaults()
+	}
+}
+
+// remark says how far the reruns have come, unless the headline shows that.
+func (q *inquiry) remark(d *report.Diagnosis) string {
 	switch {
-	case d.Leads && d.Evidence[0].Topic == report.Input:
-		return lead(&d.Evidence[0], failsGiven) + q.stuck()
 	case d.Leads && d.Evidence[0].Proof == report.Observed && !d.Complete:
-		return lead(&d.Evidence[0], failsBecause) + " Time ran out before reruns could confirm that."
-	case d.Leads && d.Evidence[0].Proof == report.Required && q.doubtsFaults():
-		return lead(&d.Evidence[0], failsAfter) + q.stuck() + q.otherFaults() +
-			" It passes under other timings, with and without that fault, which may only shift the run."
+		return "Time ran out before reruns could confirm that."
 	case d.Leads:
-		return lead(&d.Evidence[0], failsBecause) + q.stuck() + q.otherFaults()
+		return ""
 	case q.Failed.Opaque:
 		return "The test calls C, so reruns cannot tell whether the schedule, map order or a random number decides."
 	case !d.Complete && q.tangled():
@@ -43,28 +50,14 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 // topic quotes moves into the clause.
 func lead(v *report.Evidence, opening string) string {
 	t, f := topicOf(v), cmp.Or(firstOf(v.Events), new(event.Event))
-	switch n := len(v.Details); {
-	case n == 0:
-	case t.quotes == lastDetail:
-		v.Clause, v.Details = v.Clause+"; "+v.Details[n-1], v.Details[:n-1]
-	case t.quotes == firstDetail, f.Class != 0 && f.Class != sched.ClassPause:
+	showsEffect := f.Class != 0 && f.Class != sched.ClassPause
+	if len(v.Details) > 0 && (t.quotes == firstDetail || showsEffect) {
 		v.Clause, v.Details = v.Clause+"; "+v.Details[0], v.Details[1:]
 	}
 	if v.Proof == report.Required {
 		return opening + v.Clause + "."
 	}
 	return t.opening + v.Clause + "."
-}
-
-// stuck returns a sentence about the goroutine that hangs, if other evidence leads.
-func (q *inquiry) stuck() string {
-	for _, v := range q.evidence[1:] {
-		isStuck := v.Topic == report.Deadlock || v.Topic == report.Blocked && !q.mayBeUnrelated(&v)
-		if isStuck && !v.Vague {
-			return " A goroutine is left blocked" + blockedIn(v.Events[0].Blocked) + "."
-		}
-	}
-	return ""
 }
 
 // otherFaults returns a sentence about the rest of the faults of replicas. The last one often only
@@ -134,18 +127,12 @@ func (q *inquiry) noBetterCause(v *report.Evidence) bool {
 	return !v.Vague && (v.Proof == report.Required || !q.search.Expired()) || q.proven(v)
 }
 
-// holdsUpFailure is like noBetterCause, for a blocked goroutine.
-func (q *inquiry) holdsUpFailure(v *report.Evidence) bool {
-	return q.noBetterCause(v) && !q.mayBeUnrelated(v)
-}
-
-// mayBeUnrelated reports whether nothing but their time links some blocked goroutines to a failure that
-// has no fault. A check that waits for a result fails just as well if that result is wrong.
-func (q *inquiry) mayBeUnrelated(v *report.Evidence) bool {
-	isAwaited := func(e *event.Event) bool { return e == q.waiter || e.Go == q.failure.Goroutine }
-	first := v.Events[0].Blocked
-	isLinked := first.Task || slices.ContainsFunc(v.Events, isAwaited) && !q.outOfWork(first)
-	return q.faultFree() && q.failure.Kind != event.Hang && !isLinked
+// lossMatters is like noBetterCause, for lost data. Most losses are harmless, so one without a proof needs a
+// link to the failure: its message or a fact names the file.
+func (q *inquiry) lossMatters(v *report.Evidence) bool {
+	showsIt := func(f report.Fact) bool { return f.Linked && slices.Contains(f.Events, v.Events[0]) }
+	isLinked := isDecisive(v) || q.names(v.Events[0]) || slices.ContainsFunc(q.facts(), showsIt)
+	return isLinked && q.noBetterCause(v)
 }
 
 // withoutFault accepts specific evidence if a complete search has left no fault to blame.

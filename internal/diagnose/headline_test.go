@@ -13,7 +13,7 @@ import (
 )
 
 func withOneFault() *inquiry {
-	q := &inquiry{run: new(event.Run)}
+	q := &inquiry{scene: scene{run: new(event.Run)}}
 	q.search = shrink.New(shrink.Options{Target: trial.Summary{Decisions: []sched.Decision{{Choice: sched.ChooseFault}}}})
 	return q
 }

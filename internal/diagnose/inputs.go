@@ -60,14 +60,8 @@ func (q *inquiry) explainInputs() {
 
 // isAside reports whether some evidence is about the background of a failure that its inputs explain.
 func (q *inquiry) isAside(v report.Evidence) bool {
-	switch v.Topic {
-	case report.Blocked:
-		return q.mayBeUnrelated(&v)
-	case report.Address:
-		actions := q.lastActions()
-		return !slices.ContainsFunc(actions, func(e *event.Event) bool { return e.Host == v.Events[0].Host })
-	}
-	return false
+	byActor := func(e *event.Event) bool { return e.Host == v.Events[0].Host }
+	return v.Topic == report.Address && !slices.ContainsFunc(q.lastActions(), byActor)
 }
 
 // neededDraws returns the draws of the minimized run that the failure needs, in their order.

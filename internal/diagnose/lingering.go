@@ -11,11 +11,6 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// waiting reports whether the failure is that something did not happen in time.
-func (q *inquiry) waiting() bool {
-	return q.failure.Kind == event.TimedOut || q.failure.Kind == event.Hang
-}
-
 // explainLingering adds the faults that are still in effect at the failure, with what is blocked on
 // them. It needs no rerun.
 func (q *inquiry) explainLingering() {
@@ -76,8 +71,8 @@ func (q *inquiry) lingering(f *event.Event, waits []*event.Event) (v report.Evid
 		return v, false
 	}
 	if e := firstOf(filter(waits, blockedBy)); e != nil {
-		verb := map[event.Op]string{event.Receive: "reading from", event.Send: "writing to", event.Connect: "connecting to"}[e.Blocked.Socket.Op]
-		v.Details = []string{fmt.Sprintf("%s has been blocked for %s %s %s%s", e.Host, text.Span(e.At-e.Blocked.Since), verb, cmp.Or(e.Blocked.Socket.Peer, "a socket"), blockedIn(e.Blocked))}
+		verb := socketVerbs[e.Blocked.Socket.Op]
+		v.Details = []string{fmt.Sprintf("%s has been blocked for %s %s %s%s", e.Host, text.Span(e.At-e.Blocked.Since), verb, cmp.Or(e.Blocked.Socket.Peer, "a socket"), in(e.Stack))}
 		v.Events = append(v.Events, e)
 	} else if s := q.stillLocking(f); s != nil {
 		v.Details, v.Events = []string{fmt.Sprintf("%s has not noticed, and keeps the transaction with %v open, with its locks", s.To, s)}, append(v.Events, s.Event)

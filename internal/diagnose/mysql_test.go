@@ -13,7 +13,7 @@ import (
 // have the words "open" (in a transaction), "manual" (no autocommit) and "none" (no rows). The
 // request "login" is not a statement.
 func explainMySQL(exchanges ...string) string {
-	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Minute}}
+	q := &inquiry{scene: scene{run: new(event.Run), failure: event.Failure{At: time.Minute}}}
 	for i, exchange := range exchanges {
 		client, rest, _ := strings.Cut(exchange, " ")
 		text, result, answered := strings.Cut(rest, " | ")

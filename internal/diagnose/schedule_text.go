@@ -46,9 +46,9 @@ func place(pcs []uintptr) string {
 // placeOf names the innermost frame of a stack in the program, and its nearest caller in the user's
 // own code, or else its direct caller.
 func placeOf(stack []event.Frame) string {
-	s := fmt.Sprintf("%s at %s", stack[0].Func(), stack[0])
+	s := fmt.Sprintf("%s at %s", stack[0].Func(), stack[0].Path())
 	if callers := stack[1:]; len(callers) > 0 {
-		s += fmt.Sprintf(" (from %s)", callers[max(0, slices.IndexFunc(callers, event.Frame.InMainModule))])
+		s += fmt.Sprintf(" (from %s)", callers[max(0, slices.IndexFunc(callers, event.Frame.InMainModule))].Path())
 	}
 	return s
 }

@@ -74,6 +74,9 @@ func eachFixture(t *testing.T, dir string, test func(t *testing.T, name string, 
 				t.Fatal(err)
 			}
 			for _, e := range f.State.Run.Events {
+				if e.Blocked != nil { // older recordings have it only once
+					e.Stack = e.Blocked.Stack
+				}
 				if e.Query != nil { // so that the fixtures test today's parser
 					e.Query = protocol.ParseQuery(e.Query.Text, e.Query.Parameters)
 				}

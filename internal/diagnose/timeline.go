@@ -3,24 +3,18 @@ package diagnose
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/draw"
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/report"
 )
 
-// timeline lists the events that matter: the failure, the events of the evidence in turn, and the
-// latest events that contain a value from the failure message.
-func (q *inquiry) timeline() []*event.Event {
-	list := slices.Clone(last(q.past, 1))
-	add := func(e *event.Event) {
-		if !slices.Contains(list, e) {
-			list = append(list, e)
-		}
-	}
+// completeTimeline adds to the events of the facts those of the evidence in turn, and the latest ones
+// that have a value from the failure.
+func (q *inquiry) completeTimeline(a *report.Account) {
+	add := a.Show
 	for _, n := range []int{3, maxRelated} {
 		for _, v := range q.evidence {
 			for _, e := range v.Events[:min(n, len(v.Events))] {
@@ -32,7 +26,7 @@ func (q *inquiry) timeline() []*event.Event {
 	for _, e := range slices.Backward(progress) {
 		add(e)
 	}
-	for _, e := range slices.Backward(last(filter(past, func(e *event.Event) bool { return q.hasValue(e) && !q.isOwnFile(e) }), maxRelated)) {
+	for _, e := range slices.Backward(last(filter(past, q.hasValue), maxRelated)) {
 		add(e)
 	}
 	if q.faultFree() && len(progress) == 0 {
@@ -40,13 +34,12 @@ func (q *inquiry) timeline() []*event.Event {
 			add(e)
 		}
 	}
-	if len(list) == 1 {
+	if len(a.Timeline) == 1 {
 		mayTell := func(e *event.Event) bool { return e.Kind == event.Log || e.Dropped() && !q.faultFree() }
 		for _, e := range slices.Backward(last(filter(q.past, mayTell), 3)) {
 			add(e)
 		}
 	}
-	return list
 }
 
 // lastActions returns the latest messages and log lines of the work that has failed, latest first. They
@@ -132,33 +125,3 @@ func (q *inquiry) progress() (past, news []*event.Event) {
 
 // maxRelated bounds the events in the timeline for one fact, and for the failure's values.
 const maxRelated = 12
-
-// findValues returns the words of the failure message that look like data of the program, such as
-// "key-17", and occur in some events but not in many. They select events to show, and prove nothing.
-func (q *inquiry) findValues() (values []string) {
-	const most = 6
-	words := event.Words(strings.TrimPrefix(q.failure.Message, q.failure.Place.String()))
-	words = words[:min(len(words), 200)]
-	for i, word := range words {
-		// Where a message compares two states, the words that it repeats are those that agree.
-		repeated := len(words) > 40 && slices.Contains(words[i+1:], word) || slices.Contains(words[:i], word)
-		distinctive := strings.ContainsFunc(word, unicode.IsDigit) && (len(word) > 2 || strings.ContainsFunc(word, unicode.IsLetter))
-		if len(values) == most || repeated || !distinctive || slices.Contains(q.run.Hosts, word) {
-			continue
-		}
-		if n := len(filter(q.past, func(e *event.Event) bool { return mentions(e, word) })); 0 < n && n <= 3*maxRelated {
-			values = append(values, word)
-		}
-	}
-	return values
-}
-
-func (q *inquiry) hasValue(e *event.Event) bool {
-	return slices.ContainsFunc(q.values, func(word string) bool { return mentions(e, word) })
-}
-
-// mentions reports whether a word is in the data that a program sent, wrote or logged in e.
-func mentions(e *event.Event, word string) bool {
-	in := func(s string) bool { return strings.Contains(s, word) && slices.Contains(event.Words(s), word) }
-	return (e.IsMessage() || e.Kind == event.Write || e.Kind == event.Log) && (in(e.Text) || in(e.Body))
-}

@@ -35,29 +35,26 @@ type strength int
 // The strengths, from the greatest: proven causes, then what the failure looks like, then unproven
 // faults. A fault whose effect is unknown follows the faults, packets and calls whose effect is known.
 const (
-	provenLoss     strength = iota + 1 // it says more than the power loss that caused it
-	provenQuirk                        // the failure needs it under other schedules too
-	provenStall                        // the longest stall of a run without faults, or the stall of a fault
-	provenError                        // of a disk, or a custom fault; a later restart only exposes its damage
-	provenEffect                       // a fault, with the operation that it broke
-	provenDraw                         // a map's order or a random number, in a run that needs no random fault
-	provenInput                        // of the test, in a run without faults
-	concurrency                        // of the few operations that a run without faults needs
-	provenFault                        // whose effect is unknown
-	lockCycle                          // it cannot have been harmless
-	visibleEffect                      // a fault or a mistake that the failure quotes or waits for
-	interruption                       // a kill, with the update that it interrupted
-	provenTiming                       // it may only decide where something else lands
-	damage                             // to a file that the program used
-	errorExit                          // of a process, with an error
-	stuckGoroutine                     // a goroutine that is unlikely to be idle
-	pattern                            // in database traffic
-	crowding                           // an overlap among so many operations that some always do
-	sideEffect                         // of a fault, with no known link to the failure
-	suspect                            // any other unproven fault
-	background                         // it is likely to be there in a passing run too
-	precondition                       // an input that a failure needs beside its faults
-	workload                           // every failure needs some
+	provenLoss    strength = iota + 1 // it says more than the power loss that caused it
+	provenQuirk                       // the failure needs it under other schedules too
+	provenStall                       // the longest stall of a run without faults, or the stall of a fault
+	provenError                       // of a disk, or a custom fault; a later restart only exposes its damage
+	provenEffect                      // a fault, with the operation that it broke
+	provenDraw                        // a map's order or a random number, in a run that needs no random fault
+	provenInput                       // of the test, in a run without faults
+	concurrency                       // of the few operations that a run without faults needs
+	provenFault                       // whose effect is unknown
+	visibleEffect                     // a fault or a mistake that the failure quotes or waits for
+	interruption                      // a kill, with the update that it interrupted
+	provenTiming                      // it may only decide where something else lands
+	damage                            // to a file that the program used
+	pattern                           // in database traffic
+	crowding                          // an overlap among so many operations that some always do
+	sideEffect                        // of a fault, with no known link to the failure
+	suspect                           // any other unproven fault
+	background                        // it is likely to be there in a passing run too
+	precondition                      // an input that a failure needs beside its faults
+	workload                          // every failure needs some
 )
 
 // The strengths that most faults have.
@@ -72,14 +69,12 @@ type detail int
 const (
 	faultEffect detail = iota // the first, if it says what a fault hit
 	firstDetail
-	lastDetail
 )
 
 // The openings of headlines.
 const (
 	failsBecause  = "It fails because "
 	failsAfter    = "It fails after "
-	failsWhile    = "It fails while "
 	beforeFailure = "Before the failure, "
 	failsGiven    = "It fails without any random fault, when "
 	failsUnaided  = "It fails without any random fault, after "
@@ -90,7 +85,7 @@ const (
 var topics = []topic{
 	{
 		name: report.LostData, find: []search{(*inquiry).testDecisions, (*inquiry).explainLostData},
-		required: strengths{provenLoss, provenLoss}, observed: strengths{damage, damage}, leads: (*inquiry).noBetterCause, opening: failsAfter,
+		required: strengths{provenLoss, provenLoss}, observed: strengths{damage, damage}, leads: (*inquiry).lossMatters, opening: failsAfter,
 	},
 	{
 		name: report.Crash, find: []search{(*inquiry).explainInjections},
@@ -149,10 +144,6 @@ var topics = []topic{
 		required: asInput, observed: asInput, leads: specific, opening: failsGiven,
 	},
 	{
-		name: report.Exit, find: []search{(*inquiry).explainExits},
-		observed: strengths{errorExit, errorExit}, leads: (*inquiry).noBetterCause, opening: failsAfter, quotes: lastDetail,
-	},
-	{
 		name: report.Lingering, find: []search{(*inquiry).explainLingering},
 		observed: strengths{visibleEffect, sideEffect}, leads: specific, opening: beforeFailure,
 	},
@@ -163,14 +154,6 @@ var topics = []topic{
 	{
 		name: report.Address, find: []search{(*inquiry).explainWrongAddresses, (*inquiry).explainFormerAddress},
 		observed: strengths{visibleEffect, suspect}, leads: specific, opening: failsAfter, quotes: firstDetail,
-	},
-	{
-		name: report.Blocked, find: []search{(*inquiry).explainHang},
-		observed: strengths{stuckGoroutine, background}, leads: (*inquiry).holdsUpFailure, opening: failsWhile,
-	},
-	{
-		name:     report.Deadlock,
-		observed: strengths{lockCycle, lockCycle}, leads: (*inquiry).noBetterCause, opening: failsWhile,
 	},
 	{
 		name: report.Database, find: []search{(*inquiry).explainDatabases},

@@ -71,6 +71,14 @@ func (e *Event) Caption() string {
 	return e.Label() + " by " + e.Function
 }
 
+// Place returns the event's source line as [Frame.Path] does, or "".
+func (e *Event) Place() string {
+	if Innermost(e.Stack).String() != e.Line {
+		return e.Line
+	}
+	return Innermost(e.Stack).Path()
+}
+
 // Files names the file of an event, or both files of a rename or link. A short name keeps its
 // directory, since names such as "0" or "data" tend to repeat.
 func (e *Event) Files() string {

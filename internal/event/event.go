@@ -3,6 +3,7 @@
 package event
 
 import (
+	"cmp"
 	"syscall"
 	"time"
 
@@ -152,7 +153,11 @@ type Event struct {
 
 	Function string `json:"-"` // Packet, Message: the sender, if the protocol is binary and unknown
 
-	Stack []Frame `json:"-"` // that Line is from, except for packets; shared
+	Stack []Frame `json:"-"` // that Line is from; shared
+
+	// Payload is what a Message, datagram or Write has carried, without encryption. It is not redacted, so
+	// reports must not print it.
+	Payload []byte `json:"-"`
 
 	LostDisk bool   `json:"-"` // Exit
 	Zone     string `json:"-"` // Fault: the zone whose hosts it kills
@@ -234,9 +239,13 @@ type User struct {
 	Host   string `json:"host,omitempty"`
 	Go     uint32 `json:"go"`
 	Line   string `json:"line,omitempty"` // where it acquired the lock
+	Locked Frame  `json:"-"`              // likewise
 	Ended  bool   `json:"ended,omitempty"`
 	Killed bool   `json:"killed,omitempty"` // with its process
 }
+
+// Place returns where the goroutine has acquired its lock.
+func (u *User) Place() string { return cmp.Or(u.Locked.Path(), u.Line, "an unknown line") }
 
 // A Head identifies a run.
 type Head struct {
@@ -270,6 +279,11 @@ type Run struct {
 	Calls, Operations []*Event // in the order of their start
 	Listeners         []Listener
 	Installed         []string // the hosts that have run an installed program as their main
+
+	Unsearchable bool       // some messages or writes lack a part of their Payload
+	Closed       []Listener // those that were no longer open at the failure
+	Attempt      []*Event   // a Wait for each goroutine just before the failure's [Attempt] ended, if requested
+	Attempter    uint32     // the one among them that the attempt was waiting for
 
 	Holds    []Hold
 	Accesses []SharedAccess // if requested

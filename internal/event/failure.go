@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/dstkit/dst/internal/base/secret"
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // A FailureKind says how a run failed.
@@ -66,6 +67,11 @@ type Failure struct {
 	// Reporter is the number of the goroutine that has reported it, or 0.
 	Reporter uint32 `json:"-"`
 
+	// Attempt is the last try of what a check has waited for, if that has returned. See [Failure.LastAttempt].
+	Attempt Attempt `json:"-"`
+	// Mentions holds the values that a violation of an oracle is about.
+	Mentions []witness.Mention `json:"-"`
+
 	// Logged counts the earlier calls of t.Error and the like. It orders the failures of one instant.
 	Logged int `json:"-"`
 
@@ -87,6 +93,19 @@ type Failure struct {
 	Unfiltered string `json:"-"`
 	// Displaced is the later failure of the run that an earlier release listed first, or nil.
 	Displaced *Failure `json:"-"`
+}
+
+// An Attempt is a call that has ended in failure.
+type Attempt struct {
+	Goroutine    uint32
+	Began, Ended time.Duration
+}
+
+// LastAttempt returns the call that has led to the failure. Unless a check knows better, that is whatever
+// the goroutine did before it reported the failure.
+func (f *Failure) LastAttempt() Attempt {
+	const recent = time.Second
+	return cmp.Or(f.Attempt, Attempt{Goroutine: f.Reporter, Began: f.At - recent, Ended: f.At})
 }
 
 // SortFailures orders the failures of a run by when they happened. The list must not be empty.

@@ -41,6 +41,40 @@ func (f Frame) String() string {
 	return fmt.Sprintf("%s:%d", path.Base(f.File), f.Line)
 }
 
+// Path is like String, with the name of [Frame.ShortFile].
+func (f Frame) Path() string {
+	if f.File == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", f.ShortFile(), f.Line)
+}
+
+// ShortFile returns the file with as much of its directory as a reader needs to find it: none in the test's
+// package, the way from the root of the user's module, or else the import path of a dependency.
+func (f Frame) ShortFile() string {
+	return path.Join(strings.TrimPrefix(f.directory(), "github.com/"), path.Base(f.File))
+}
+
+// version matches the version in the name of a module's directory.
+var version = regexp.MustCompile(`@v[^/]*`)
+
+func (f Frame) directory() string {
+	if _, cached, ok := strings.Cut(path.Dir(f.File), "/pkg/mod/"); ok {
+		return version.ReplaceAllString(cached, "")
+	}
+	dir, name := path.Split(f.Function)
+	name, _, _ = strings.Cut(name, ".")
+	pkg := dir + strings.ReplaceAll(name, "%2e", ".")
+	switch {
+	case pkg == "", strings.HasSuffix(f.File, "_test.go"), pkg+".test" == linked.TestBuild.Path:
+		return ""
+	case pkg == "main": // its import path is not in the binary
+		parent, own := path.Split(path.Dir(f.File))
+		return path.Join(path.Base(parent), own)
+	}
+	return strings.TrimPrefix(pkg+"/", modules[0]+"/")
+}
+
 // Func returns the function's name without the directory of its package.
 func (f Frame) Func() string {
 	dir, name := path.Split(f.Function)

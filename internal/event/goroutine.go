@@ -19,6 +19,7 @@ type Goroutine struct {
 	Usual  bool          // a goroutine was resting at the same place before the first fault, if events are recorded
 	Socket *Socket       // that it is blocked on, if events are recorded; or nil
 	Parent uint32        // the goroutine that started it, if that is alive and events are recorded
+	Inlets []Inlet       // that it was the last to read from, if events are recorded
 	Rhythm Rhythm        // of its place, if events are recorded
 }
 

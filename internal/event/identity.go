@@ -5,6 +5,8 @@ import (
 	"errors"
 	"regexp"
 	"strings"
+
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // An Identity is equal for the failures of one check in all seeds, and survives most edits of the program.
@@ -70,6 +72,7 @@ func (f Failure) Reporting(label string, values ...any) Failure {
 		err, _ := v.(error)
 		if violation, ok := errors.AsType[Violation](err); ok {
 			f.Name = strings.TrimPrefix(label+": "+violation.Guarantee(), ": ")
+			f.Mentions, _ = errors.AsType[witness.Mentions](violation)
 			headline, _, _ := strings.Cut(err.Error(), "\n") // the rest is its evidence
 			if start := strings.Index(f.Text, headline); start >= 0 {
 				f.Text = f.Text[:start] + strings.TrimSuffix(headline, ":")

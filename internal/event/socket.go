@@ -21,6 +21,20 @@ type Silence struct {
 	Client, Server bool   // that end is still open
 }
 
+// An Inlet identifies what one socket of a host receives.
+type Inlet struct {
+	Src  string // "" for datagrams
+	Port uint16
+}
+
+// InletOf returns the inlet of the messages from an address to a port.
+func InletOf(proto, src string, port uint16) Inlet {
+	if proto == "udp" {
+		return Inlet{Port: port}
+	}
+	return Inlet{Src: src, Port: port}
+}
+
 // A Socket is what a goroutine is blocked on.
 type Socket struct {
 	Op     Op

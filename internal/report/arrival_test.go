@@ -26,7 +26,7 @@ func TestTimelineShowsLateArrivals(t *testing.T) {
 		"lock: duplicated|unlock|lock: duplicate arrives|fails: x": {original, datagram("lock", 1, 9, event.Event{Copy: true})},
 	} {
 		events := slices.Concat(first, []*event.Event{datagram("unlock", 3, 4, plain), {Kind: event.Check, At: 9, Text: "x"}})
-		d := Diagnosis{Run: &event.Run{Events: events}, Timeline: events, Failure: event.Failure{At: 9}}
+		d := Account{Run: &event.Run{Events: events}, Timeline: append([]*event.Event{{Kind: event.Check, At: 9}}, events...)}
 		var got []string
 		for _, row := range d.rows(len(events)) {
 			got = append(got, strings.TrimSpace(row[strings.LastIndex(row, "  "):]))

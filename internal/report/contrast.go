@@ -47,7 +47,7 @@ func departureLines(list []Departure, width int) (lines []string) {
 			line += fmt.Sprintf(" (and %d similar)", d.Repeats)
 		}
 		if len(d.Stack) > 0 {
-			line += ", in " + callChain(d.Stack, width/50)
+			line += ", in " + CallChain(d.Stack, width/50)
 		}
 		if len(d.Followers) > 0 {
 			line += "; likewise " + text.List(d.Followers)

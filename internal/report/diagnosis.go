@@ -3,22 +3,22 @@ package report
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
-	"github.com/dstkit/dst/internal/event/errlog"
 )
 
 // A Diagnosis says why a run failed. Except for Inevitable, everything in it is about one run: the
 // minimized run if Minimized is set, and otherwise the run that failed.
 type Diagnosis struct {
-	Headline string     `json:"headline"` // a sentence, without points in time
-	Evidence []Evidence `json:"evidence"` // most important first
-	Leads    bool       `json:"leads"`    // the headline states the first evidence
+	Account
+
+	Headline string     `json:"headline"`         // the leading evidence, or else the best fact; may be empty
+	Remark   string     `json:"remark,omitempty"` // on what the reruns have left open
+	Evidence []Evidence `json:"evidence"`         // most important first
+	Leads    bool       `json:"leads"`            // the headline states the first evidence
 
 	Minimized bool            `json:"minimized"`
 	Complete  bool            `json:"complete"` // false if time ran out
@@ -63,9 +63,6 @@ type Diagnosis struct {
 	// Departures holds what hosts did that they did not in the nearest passing run, most telling first.
 	Departures []Departure `json:"departures,omitempty"`
 
-	Run        *event.Run        `json:"-"`
-	Timeline   []*event.Event    `json:"-"` // the events of Run that matter, most important first
-	Values     []string          `json:"-"` // words of the failure message that occur in events
 	Difference *event.Difference `json:"-"` // from the nearest passing run, or nil
 }
 
@@ -108,14 +105,17 @@ const (
 	Timing   Topic = "timing"
 	Database Topic = "database"
 	Workload Topic = "workload"
-	Deadlock Topic = "deadlock"
-	Blocked  Topic = "blocked"
-	Exit     Topic = "exit"
 
 	Lingering  Topic = "lingering"   // a fault that is still in effect
 	FailedCall Topic = "failed call" // on a socket, because of a fault
 	Address    Topic = "address"     // where nothing listens
 	Overlap    Topic = "overlap"     // of operations
+)
+
+// The topics of the effects of a fault in a hunt.
+const (
+	Blocked = Topic("blocked")
+	Exit    = Topic("exit")
 )
 
 // A Flakiness says what decides whether a test fails.
@@ -203,19 +203,11 @@ func (d *Diagnosis) script() []string {
 	return lines
 }
 
-// stacks returns those of all evidence.
-func (d *Diagnosis) stacks() (list []Stack) {
-	for _, v := range d.Evidence {
-		list = append(list, v.Stacks...)
-	}
-	return list
-}
-
 func (d *Diagnosis) lines(n int, departures []string) []string {
 	const minRows, raceFrames = 4, 5
-	lines := []string{d.Headline}
-	if d.Minimized {
-		lines = []string{d.Subject() + ":", d.Headline}
+	var lines []string
+	if d.Headline != d.Best() {
+		lines = append(lines, d.Headline)
 	}
 	omitted := 0
 	for i, e := range d.Evidence {
@@ -236,24 +228,34 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 		}
 		if e.Topic == Race {
 			for _, side := range e.Stacks[:min(2, len(e.Stacks))] {
-				lines = append(lines, "    "+side.Title+": "+callChain(side.Frames, raceFrames))
+				lines = append(lines, "    "+side.Title+": "+CallChain(side.Frames, raceFrames))
 			}
 		}
 	}
 	if omitted > 0 {
 		lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", omitted))
 	}
-	if len(d.Timeline) > 1 {
-		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
+	rows := minRows
+	for _, f := range d.Facts {
+		if f.Subject == ValueWay {
+			rows = n
+		}
 	}
+	lines = append(lines, d.rows(max(n-len(lines), rows))...)
 	if len(departures) > 0 {
 		lines = append(lines, "only in the failing run:")
 		lines = append(lines, departures...)
 	}
+	if d.Remark != "" {
+		lines = append(lines, d.Remark)
+	}
 	for i := range lines {
 		lines[i] = text.OneLine(lines[i])
 	}
-	return lines
+	if d.Minimized {
+		return slices.Concat([]string{d.Subject() + ":"}, d.FactLines(), lines)
+	}
+	return append(d.FactLines(), lines...)
 }
 
 // Subject names the run that the diagnosis describes.
@@ -265,64 +267,4 @@ func (d *Diagnosis) Subject() string {
 		return fmt.Sprintf("partly minimized run (time ran out after %s)", text.Count(d.Runs, "rerun"))
 	}
 	return fmt.Sprintf("minimized run (%s)", text.Count(d.Runs, "rerun"))
-}
-
-// rows formats the n most important events in chronological order. A message has the time at which it
-// was sent, and a late datagram also has a row for its arrival.
-func (d *Diagnosis) rows(n int) (rows []string) {
-	shown := d.Timeline[:min(n, len(d.Timeline))]
-	label := func(e *event.Event) string {
-		switch e.Kind {
-		case event.Check:
-			return "fails: " + text.Shorten(text.FirstLine(strings.TrimPrefix(readable(e.Text), e.Line+": ")), 54)
-		case event.Log: // it also has the room of the source line
-			return text.Shorten(errlog.Quote(text.FirstLine(e.Text)), 90)
-		}
-		return strings.TrimSuffix(e.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
-	}
-	type row struct {
-		*event.Event
-		at    time.Duration
-		label string
-	}
-	var list, arrivals []row
-	for i, e := range d.Run.Events {
-		next := d.Run.Events[min(i+1, len(d.Run.Events)-1)]
-		if !slices.Contains(shown, e) || e.FD != 0 && errlog.IsStack(e.Text, next.Text) {
-			continue
-		}
-		late := d.arrivesLate(e, shown)
-		if late {
-			arrivals = append(arrivals, row{e, e.End, strings.TrimSuffix(label(e), ": "+string(e.Impaired)) + " arrives"})
-		}
-		if !late || !e.Copy { // the row of the original says when it was sent
-			list = append(list, row{e, e.At, label(e)})
-		}
-	}
-	for _, a := range arrivals {
-		i := slices.IndexFunc(list, func(r row) bool { return r.at > a.at || r.at == a.at && !r.IsMessage() })
-		if i < 0 {
-			i = len(list)
-		}
-		list = slices.Insert(list, i, a)
-	}
-	who, what := 0, 0
-	for _, r := range list {
-		who, what = max(who, len(r.Who())), max(what, min(utf8.RuneCountInString(r.label), 72))
-	}
-	for _, r := range list {
-		line := fmt.Sprintf("%13s  %-*s  %-*s  %s", text.Seconds(r.at), who, r.Who(), what, r.label, r.Line)
-		rows = append(rows, strings.TrimRight(line, " "))
-	}
-	return rows
-}
-
-// arrivesLate reports whether e is a datagram whose arrival needs a row, since it is a copy, was
-// delayed, or was overtaken by another of the events.
-func (d *Diagnosis) arrivesLate(e *event.Event, shown []*event.Event) bool {
-	overtakes := func(o *event.Event) bool {
-		return o.IsMessage() && o.To == e.To && o.Fate == event.Delivered && o.At > e.At && o.End < e.End
-	}
-	arrived := e.Proto == "udp" && e.IsMessage() && e.Fate == event.Delivered && e.End <= d.Failure.At
-	return arrived && (e.Copy || e.Impaired == event.Delayed || slices.ContainsFunc(shown, overtakes))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
 )
@@ -70,6 +71,21 @@ func mergeEffects(list, other []Effect) []Effect {
 		list[i].Of += x.Of
 	}
 	return list
+}
+
+// Worth says what the passes of some seeds are worth.
+func Worth(seeds uint64, w trial.Work) string {
+	faults, operations, compared := "no fault", "no operation of Clients ran", "no oracle compared anything"
+	if w.Faults > 0 {
+		faults = text.Count(w.Faults, "fault")
+	}
+	if w.Operations > 0 {
+		operations = fmt.Sprintf("%d of %s succeeded", w.Succeeded, text.Count(w.Operations, "operation"))
+	}
+	if w.Compared > 0 {
+		compared = "oracles compared " + text.Count(w.Compared, "operation")
+	}
+	return fmt.Sprintf("%s passed: %s took effect, %s, %s", text.Count(seeds, "seed"), faults, operations, compared)
 }
 
 // Starved returns a line, after a newline, for each part that took effect in few seeds. The bounds are

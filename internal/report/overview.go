@@ -321,7 +321,7 @@ func (o *Overview) Text() string {
 			groups = append(groups, r.Group)
 		}
 		if len(groups) > 0 {
-			fmt.Fprintln(&b, indent(Blocks(reports)+Table(groups, t.Count.Passing)))
+			fmt.Fprintln(&b, indent(Results(reports, groups, t.Count.Passing)))
 		}
 		if t.Points != nil {
 			fmt.Fprintln(&b, indent(t.Points.Line()+t.Points.BlindSpots()))

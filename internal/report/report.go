@@ -24,19 +24,19 @@ type Report struct {
 	Saved     string   `json:"saved,omitempty"`          // the name of the saved failure that ran instead of Seed
 	Profile   string   `json:"profile,omitempty"`        // of Chaos, in the run that is described
 	Expected  bool     `json:"-"`                        // by ExpectFailure
-	Printed   bool     `json:"-"`                        // its block has been shown during the sweep
 	Untimed   bool     `json:"-"`                        // it was made from a sample, which lacks the time of its failure
 
 	Failures  []event.Failure `json:"failures"`          // of Seed's own run; at least one
 	Omitted   int             `json:"omitted,omitempty"` // further failures
 	Gaps      []string        `json:"notSimulated,omitempty"`
 	Hints     notice.List     `json:"hints,omitempty"` // the notices that may explain the failure
+	Seen      *Account        `json:"seen,omitempty"`  // in Seed's own run, unless there is a Diagnosis
 	Diagnosis *Diagnosis      `json:"diagnosis,omitempty"`
 
 	Binaries installed.Manifest `json:"binaries,omitempty"` // that dst.Command ran
 	Layout   installed.Manifest `json:"layout,omitempty"`   // what else hosts saw of the real machine
 
-	Explanation []string `json:"explanation,omitempty"` // Diagnosis.Lines, whose timeline JSON would lose
+	Explanation []string `json:"explanation,omitempty"` // the Lines of Diagnosis or Seen, whose timeline JSON would lose
 	LogTail     string   `json:"logTail,omitempty"`
 	Notes       []string `json:"notes,omitempty"` // caveats, and what dst could not do
 
@@ -90,18 +90,40 @@ func (r *Report) Described() []event.Failure {
 	return r.Failures
 }
 
-// NoteFaultFree adds to the headline that a seed has the same failure without faults.
+// Account returns what the described run shows, or nil.
+func (r *Report) Account() *Account {
+	if r.Diagnosis != nil {
+		return &r.Diagnosis.Account
+	}
+	return r.Seen
+}
+
+// Gist returns the best fact about the failure, and the cause that reruns have found. Either may be missing.
+func (r *Report) Gist() (lines []string) {
+	if fact := r.Account().Best(); fact != "" {
+		lines = append(lines, text.OneLine(fact))
+	}
+	if d := r.Diagnosis; d != nil && d.Headline != d.Best() {
+		lines = append(lines, text.OneLine(d.Headline))
+	}
+	return lines
+}
+
+// NoteFaultFree adds to the cause that a seed has the same failure without faults.
 func (r *Report) NoteFaultFree(seed uint64) {
 	d := r.Diagnosis
 	if d.FaultFreeSeed != nil {
 		return
 	}
 	d.FaultFreeSeed = &seed
+	caveat := fmt.Sprintf("However, seed %d fails with the same message without faults.", seed)
 	i := slices.Index(r.Explanation, text.OneLine(d.Headline))
-	d.Headline += fmt.Sprintf(" However, seed %d fails with the same message without faults.", seed)
-	if i >= 0 {
-		r.Explanation[i] = text.OneLine(d.Headline)
+	if !d.Leads || i < 0 {
+		r.Notes = append(r.Notes, caveat)
+		return
 	}
+	d.Headline += " " + caveat
+	r.Explanation[i] = text.OneLine(d.Headline)
 }
 
 // A Presenter takes over the reports of a test binary, for a tool that supplies the test itself.

@@ -3,6 +3,8 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -26,14 +28,54 @@ func (s Stack) String() string {
 	return b.String()
 }
 
-// callChain formats the n innermost frames of a stack on one line.
-func callChain(stack []event.Frame, n int) string {
+// CallChain formats n frames of a stack on one line, innermost first. It leaves a package after a few, to reach
+// its caller.
+func CallChain(stack []event.Frame, n int) string {
+	const mostInPackage = 3
 	var calls []string
-	for _, f := range stack[:min(n, len(stack))] {
-		_, name, _ := strings.Cut(f.Func(), ".")
-		calls = append(calls, fmt.Sprintf("%s (%v)", name, f))
+	for len(stack) > 0 && len(calls) < n {
+		inOther := func(f event.Frame) bool { return path.Dir(f.File) != path.Dir(stack[0].File) }
+		own, shown := slices.IndexFunc(stack, inOther), mostInPackage
+		if own < 0 {
+			own, shown = len(stack), n
+		}
+		calls = append(calls, fmt.Sprintf("%s (%s)", stack[0].Func(), stack[0].Path()))
+		for _, f := range stack[1:min(own, shown)] {
+			_, name, _ := strings.Cut(f.Func(), ".")
+			calls = append(calls, fmt.Sprintf("%s (%v)", name, f))
+		}
+		if own > shown {
+			calls[len(calls)-1] += " ← …"
+		}
+		stack = stack[own:]
 	}
-	return strings.Join(calls, " ← ")
+	return strings.TrimSuffix(strings.Join(calls[:min(n, len(calls))], " ← "), " ← …")
+}
+
+// stacks returns those of all facts and evidence.
+func (r *Report) stacks() (list []Stack) {
+	if a := r.Account(); a != nil {
+		for _, f := range a.Facts {
+			list = append(list, f.Stacks...)
+		}
+	}
+	if r.Diagnosis != nil {
+		for _, v := range r.Diagnosis.Evidence {
+			list = append(list, v.Stacks...)
+		}
+	}
+	return list
+}
+
+// Frames returns those of all stacks in a report.
+func (r *Report) Frames() (list []event.Frame) {
+	for _, s := range r.stacks() {
+		list = append(list, s.Frames...)
+	}
+	for _, f := range slices.Concat(r.Failures, r.Described()) {
+		list = append(list, f.Stack...)
+	}
+	return list
 }
 
 // blockedStacks returns the stacks of blocked goroutines. Those of a host that are the same count as one.

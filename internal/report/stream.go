@@ -199,6 +199,7 @@ type Sweep struct {
 	Avoided    point.Needs             `json:"avoided,omitempty"`    // by a flag or by the test
 
 	Passing Group          `json:"passing,omitzero"` // the seeds that have passed, and their faults
+	Work    trial.Work     `json:"work,omitzero"`    // of the seeds that have passed
 	Probes  *Probes        `json:"probes,omitempty"`
 	Effects Effects        `json:"effects,omitzero"`
 	Notices notice.Tallies `json:"notices,omitempty"` // including hidden ones

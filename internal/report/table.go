@@ -74,6 +74,9 @@ func (t *table) addRow(g Group, faults string) {
 	if !fits {
 		t.add("", "faults", faults)
 	}
+	for _, line := range g.gist {
+		t.add("", "seen", cell(line))
+	}
 	for _, other := range g.Others {
 		t.add("", "also", cell(other))
 	}

@@ -18,48 +18,62 @@ const (
 	listedSeeds    = 12
 	listedFailures = 3 // of one run
 	listedCauses   = 8 // failures of one run, if they have different causes
-	stackFrames    = 4
+	stackFrames    = 5
+	fileRows       = 200 // of a timeline in a file
+	contextLines   = 14  // of facts and the log together
 	messageLines   = 8
 	detailLines    = 12
 	findingLines   = 48 // of a detail that is itself the finding
 )
 
-// Blocks formats the reports of a test. Those shown in full come last, to stay on the screen.
-// Reports with one symptom are often about one bug, so only that with the most seeds is among them.
-func Blocks(reports []*Report) string {
-	var summaries, blocks []string
-	for _, r := range reports {
-		outnumbers := func(other *Report) bool { return len(other.Seeds) > len(r.Seeds) && other.Symptom().Same(r.Symptom()) }
-		isVariant := r.Saved == "" && slices.ContainsFunc(reports, outnumbers)
-		if r.Printed || isVariant || len(blocks) == fullBlocks {
-			summaries = append(summaries, r.abstract()+"\n")
-		} else {
-			blocks = append(blocks, r.Block()+"\n")
+// Results formats the failures of a test: a block for each of the commonest causes, and a table of all,
+// unless one block says as much.
+func Results(reports []*Report, groups []Group, passing Group) string {
+	var b strings.Builder
+	shown := inFull(reports)
+	for _, r := range shown {
+		b.WriteString(r.Block() + "\n")
+	}
+	groups = slices.Clone(groups)
+	for i, g := range groups {
+		if g.Report != nil && !slices.Contains(shown, g.Report) {
+			groups[i].gist = g.Report.Gist()
 		}
 	}
-	return strings.Join(slices.Concat(summaries, blocks), "")
-}
-
-// abstract formats a report that has been printed before, or for which there is no room.
-func (r *Report) abstract() string {
-	b := block{fmt.Sprintf("%s (%s)", text.OneLine(r.titled(r.Summary(), false)), text.Count(max(len(r.Seeds), 1), "seed"))}
-	b.add("", indent(r.panicStack()))
-	if r.Diagnosis != nil {
-		b.add("", text.OneLine(r.Diagnosis.Headline))
+	saysMore := func(g Group) bool {
+		compares := g.Seeds > 1 && (len(groups) > 1 || len(g.Others) > 0)
+		return compares || g.mark() != "" || !slices.Contains(shown, g.Report)
 	}
-	if !r.Printed {
-		b.add("rerun: ", r.Rerun)
-	}
-	b.add("continue minimizing: ", r.Continue)
-	b.add("set aside: ", strings.Join(r.SetAside, " or "))
-	if r.Diagnosis != nil {
-		b.add("report: ", r.File)
+	if slices.ContainsFunc(groups, saysMore) {
+		b.WriteString(Table(groups, passing))
 	}
 	return b.String()
 }
 
-// Announcement formats a failure that has yet to be diagnosed.
+// inFull returns the reports that get a block, in their order. Those with one symptom are often about one bug,
+// so only that with the most seeds is among them. A saved failure may have no row in the table.
+func inFull(reports []*Report) []*Report {
+	var chosen []*Report
+	for _, r := range slices.SortedStableFunc(slices.Values(reports), func(a, b *Report) int { return len(b.Seeds) - len(a.Seeds) }) {
+		outnumbers := func(other *Report) bool { return len(other.Seeds) > len(r.Seeds) && other.Symptom().Same(r.Symptom()) }
+		if r.Saved != "" || len(chosen) < fullBlocks && !slices.ContainsFunc(reports, outnumbers) {
+			chosen = append(chosen, r)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(reports), func(r *Report) bool { return !slices.Contains(chosen, r) })
+}
+
+// Announcement says that a seed has failed, for the time until its block is printed.
 func (r *Report) Announcement() string {
+	title := strings.TrimSuffix(r.titled(r.Failures[0].Place.Path(), false), ": ")
+	if r.File == "" {
+		return text.Printable(title + "; rerun: " + r.Rerun)
+	}
+	return text.Printable(title + "; report: " + r.File)
+}
+
+// Result formats the failure of a seed for its subtest.
+func (r *Report) Result() string {
 	b := block{r.title(false)}
 	b.add("", indent(r.panicStack()))
 	b.add("rerun: ", r.Rerun)
@@ -110,11 +124,11 @@ func (r *Report) Block() string {
 	if omitted > 0 {
 		b.add("and ", text.Count(omitted, "more failure"))
 	}
-	b.add("", r.seedsLine())
 	b = append(b, r.Explanation...)
-	if r.Diagnosis == nil {
-		b.add(logTitle(r.Failures[0]), indent(r.LogTail))
+	if room := contextLines - len(r.Explanation); r.Diagnosis == nil && room >= contextLines/2 {
+		b.add(logTitle(r.Failures[0]), indent(tail(r.LogTail, room)))
 	}
+	b.add("", r.seedsLine())
 	b = append(b, r.Notes...)
 	for _, hint := range r.Hints {
 		b.add("possibly unrelated, ", hint.Text())
@@ -164,7 +178,7 @@ func (r *Report) panicStack() string {
 
 func stackLines(f event.Failure) (lines string) {
 	for _, frame := range f.Stack {
-		lines += fmt.Sprintf("%s  %v\n", frame.Func(), frame)
+		lines += fmt.Sprintf("%s  %s\n", frame.Func(), frame.Path())
 	}
 	return head(lines, stackFrames)
 }
@@ -206,8 +220,8 @@ func (r *Report) detail() string {
 		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck || f.Kind == event.TimedOut || f.Kind == event.Leak):
 		return stackLines(f)
-	case r.Diagnosis != nil && slices.ContainsFunc(r.Diagnosis.Evidence, func(e Evidence) bool { return e.Topic == Exit || e.Topic == Blocked || e.Topic == Deadlock }):
-		return "" // the evidence has the part that matters
+	case f.Kind == event.Hang && r.Account().Best() != "":
+		return "" // the facts have the stacks that matter
 	default:
 		return head(f.Detail, detailLines)
 	}
@@ -232,8 +246,10 @@ func (r *Report) Text(o *trial.Outcome) string {
 				b.add("then: ", f.Message)
 			}
 		}
-		b.add("\nstacks of that run:\n", formatStacks(d.stacks()))
+	} else if r.Seen != nil {
+		b.add("\nfacts:\n", indent(strings.Join(r.Seen.Lines(fileRows), "\n")))
 	}
+	b.add("\nstacks of that run:\n", formatStacks(r.stacks()))
 	for _, f := range r.Failures {
 		when := " at " + text.Seconds(f.At)
 		if f.Kind == event.Race {
@@ -302,4 +318,10 @@ func head(s string, n int) string {
 		lines = append(lines[:n], fmt.Sprintf("… %d more lines", len(lines)-n))
 	}
 	return strings.Join(lines, "\n")
+}
+
+// tail returns the last n lines of s.
+func tail(s string, n int) string {
+	lines := strings.Split(strings.TrimSuffix(s, "\n"), "\n")
+	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }

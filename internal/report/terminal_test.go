@@ -7,13 +7,6 @@ import (
 	"github.com/dstkit/dst/internal/event"
 )
 
-func TestSummaryHasTheCommandThatContinues(t *testing.T) {
-	r := &Report{Printed: true, Continue: "dst test -dst.shrink=5m", Diagnosis: new(Diagnosis), Failures: make([]event.Failure, 1)}
-	if got := Blocks([]*Report{r}); !strings.Contains(got, r.Continue) {
-		t.Errorf("got\n%s", got)
-	}
-}
-
 func failing(messages ...string) *Report {
 	r := &Report{Seed: 1, Rerun: "dst test"}
 	for _, m := range messages {
@@ -24,7 +17,7 @@ func failing(messages ...string) *Report {
 
 func TestTitleOfAssertion(t *testing.T) {
 	r := failing("x_test.go:9: \n\tError Trace:\t/src/x_test.go:9\n\tError:      \tShould be true\n\tMessages:   \tof alice")
-	for _, got := range []string{r.Block(), r.Announcement()} {
+	for _, got := range []string{r.Block(), r.Result()} {
 		if !strings.Contains(got, ": x_test.go:9: of alice: Should be true\n") || strings.Contains(got, "Error Trace") {
 			t.Errorf("got\n%s", got)
 		}
@@ -42,9 +35,9 @@ func TestOneBlockForEachSymptom(t *testing.T) {
 	rare, common := failing("order 7 was charged twice"), failing("order 0 was charged twice")
 	rare.Seeds, common.Seeds = []uint64{1}, []uint64{2, 3}
 	rare.Profile, common.Profile = "rare", "common"
-	rare.Rerun = "dst test -dst.seed=1"
-	got := Blocks([]*Report{rare, common})
-	if strings.Contains(got, "profile: rare") || !strings.Contains(got, "profile: common") || !strings.Contains(got, rare.Rerun) {
+	rare.Seen = &Account{Facts: []Fact{{Text: "It went twice.", Linked: true}}}
+	got := Results([]*Report{rare, common}, []Group{{Message: rare.Summary(), Report: rare}}, Group{})
+	if strings.Contains(got, "profile: rare") || !strings.Contains(got, "profile: common") || !strings.Contains(got, "seen  It went twice.") {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -22,7 +22,8 @@ const minMarks = 256 // that fit after a State
 
 // isPlain reports whether seedPassed stands for all that r adds to a State.
 func (r *Result) isPlain() bool {
-	return r.Run.Verdict == report.Passed && !r.Run.Saved && !r.Run.CutShort && len(r.Probes)+len(r.Notices) == 0 && r.Faults.Total == 0
+	isBare := len(r.Probes)+len(r.Notices) == 0 && r.Faults.Total == 0 && r.Work == trial.Work{}
+	return r.Run.Verdict == report.Passed && !r.Run.Saved && !r.Run.CutShort && isBare
 }
 
 // applyMarks applies the marks of a line to its State.

@@ -3,6 +3,7 @@ package sweep
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"os"
 	"path"
@@ -12,8 +13,10 @@ import (
 	"sync/atomic"
 
 	"github.com/dstkit/dst/internal/base/secret"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/triage"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -257,6 +260,28 @@ func (r *record) testEnded(test string, failed bool) {
 	}
 	r.emitBystander()
 	r.write(entry{Ended: test, TestFailed: failed}, new(slot))
+}
+
+// showWorth says what the pass of the package is worth.
+func (r *record) showWorth() {
+	var seeds uint64
+	var work trial.Work
+	tests := map[string]bool{}
+	subject := ""
+	for _, s := range r.sweeps {
+		if s.Vouched > 0 {
+			seeds += s.Vouched
+			work.Add(s.Count.Work)
+			subject = s.Test.Name
+			tests[subject] = true
+		}
+	}
+	if len(tests) > 1 {
+		subject = fmt.Sprintf("(%d tests)", len(tests))
+	}
+	if seeds > 0 {
+		testbin.Remark(fmt.Sprintf("%s %s: %s", testbin.Package(), subject, report.Worth(seeds, work)))
+	}
 }
 
 // unfinished reports whether a sweep of an earlier process has yet to report its results.

@@ -185,6 +185,7 @@ func (c channel) supervise(check func([]*Sweep) (ok bool)) {
 		}
 		fmt.Fprint(os.Stderr, summary) // after the results, since a broken pipe ends the process
 		if code == 0 {
+			r.showWorth()
 			mergeLogs(cache.ReportRoot(os.TempDir(), os.Getuid()))
 		}
 		if sig := killedBy(state); sig != 0 {
@@ -258,7 +259,7 @@ func (r *record) summarize(interrupted bool) string {
 			seeds += fmt.Sprintf("all failed seeds of %s: %s\n", s.Test.Name, report.ListSeeds(s.Failed, len(s.Failed)))
 		}
 		if s.Summarize(); interrupted || s.Phase < Finished {
-			summary += report.Blocks(s.Reports) + s.Table()
+			summary += s.Results()
 		}
 		if s.Phase < Finished {
 			if line := s.ReportPoints(artifact.ReportDir); line != "" {

@@ -60,6 +60,7 @@ type State struct {
 	CPU      time.Duration // that the sweep has used, as of its latest check of -dst.budget
 	RaceCPU  time.Duration // the part of it that -dst.race has used
 	Crashes  int           // of the test process
+	Vouched  uint64        // the seeds that count for the line of a package that passes
 	Count    report.Sweep
 	Probes   trial.Tallies
 }
@@ -135,6 +136,7 @@ func (s *Sweep) End(r *Result) {
 	s.addPoints(r)
 	s.AddSamples(samples)
 	if r.Run.Verdict == report.Passed {
+		s.Count.Work.Add(r.Work)
 		s.Count.Passing.Add(r.Faults)
 		s.Count.AddPassed(r.Faults.All(), 1)
 		s.Count.Notices.Clear(r.Notices)

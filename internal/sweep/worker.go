@@ -42,6 +42,7 @@ type Result struct {
 	Notices     notice.List     `json:",omitzero"`
 	Points      *report.Points  `json:",omitzero"`
 	Faults      trial.Faults    `json:",omitzero"`
+	Work        trial.Work      `json:",omitzero"`
 	Took        time.Duration
 	OwnSteps    uint64        `json:",omitzero"` // of the body, without the load of checks
 	LongestWait time.Duration `json:",omitzero"` // see [trial.Facts]

@@ -3,6 +3,7 @@
 package witness
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/dstkit/dst/sched"
@@ -51,7 +52,20 @@ type Conclusion struct {
 	Returned  error // the violation that the last such call has returned
 	Violation error // that arose after the last call, and that nothing can undo
 	Undecided bool  // the search for a violation gave up
+	Compared  int   // the operations that it has recorded and checked
 }
+
+// A Mention is an ID or a value that a violation is about.
+type Mention struct {
+	Text     string
+	From, To time.Duration // of the operations that had it
+}
+
+// Mentions is the target with which [errors.As] takes them from a violation, in the order of their
+// last operations.
+type Mentions []Mention
+
+func (m Mentions) Error() string { return fmt.Sprint([]Mention(m)) }
 
 // A Crash is the abrupt end of a host's process, at a time since the world began.
 type Crash struct {

@@ -115,22 +115,43 @@ func (ws *waits) heldUp(d delegate) bool {
 // noteBlocked records the goroutines that are blocked when the run fails, and returns the stack
 // of the one that looks most stuck.
 func (ws *waits) noteBlocked(waits []sched.Wait) []event.Frame {
-	w := ws.w
+	w, tasks := ws.w, ws.tasks()
+	if w.recorder != nil {
+		var open []event.Listener
+		for _, h := range w.hosts {
+			for _, l := range h.listeners() {
+				open = append(open, event.Listener{Host: h.name, Proto: l.Network, Addr: l.Addr})
+			}
+		}
+		w.recorder.Failing(waits, tasks, open)
+	}
+	list := []*event.Goroutine{{}}
+	for i := range waits {
+		list = append(list, event.GoroutineOf(&waits[i], tasks[waits[i].Number]))
+	}
+	return slices.MaxFunc(list, func(a, b *event.Goroutine) int { return cmp.Compare(a.Suspicion(), b.Suspicion()) }).Stack
+}
+
+// tasks returns the goroutines that run the test's functions on hosts.
+func (ws *waits) tasks() map[uint32]bool {
 	tasks := map[uint32]bool{}
-	for _, h := range w.hosts {
+	for _, h := range ws.w.hosts {
 		for _, t := range h.current.tasks {
 			tasks[t.goroutine] = t.kind != taskMain
 		}
 	}
-	if w.recorder != nil {
-		w.recorder.Failing(waits)
-	}
-	list := []*event.Goroutine{{}}
-	for i := range waits {
-		g := event.GoroutineOf(&waits[i], tasks[waits[i].Number])
-		if list = append(list, g); w.recorder != nil {
-			w.recorder.Blocked(&waits[i], g)
+	return tasks
+}
+
+// watch has the recorder note the blocked goroutines shortly before an attempt ends. By the time of the
+// failure, a timeout has released those that wait for a stuck one.
+func (ws *waits) watch(a event.Attempt) {
+	const margin = 20 * time.Millisecond // for an error to travel back
+	w, done := ws.w, false
+	w.sw.BeforeJump(func(to int64) {
+		if !done && time.Duration(to-sched.Epoch) >= a.Ended-margin {
+			done = true
+			w.recorder.Attempting(ws.awaited(a.Goroutine), ws.tasks())
 		}
-	}
-	return slices.MaxFunc(list, func(a, b *event.Goroutine) int { return cmp.Compare(a.Suspicion(), b.Suspicion()) }).Stack
+	})
 }

@@ -166,6 +166,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	stopWatch := w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(errNotReturned) })
 	defer stopWatch()
 	for {
+		began := w.sw.Elapsed()
 		err := f()
 		if err == nil {
 			sched.EnterCall()
@@ -173,6 +174,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 			sched.LeaveCall()
 			return
 		}
+		w.checks.noteAttempt(pending, began)
 		left := end - w.sw.Elapsed()
 		if left <= 0 {
 			if w.request.Terms.MakesUp {

@@ -18,7 +18,7 @@ type openWait struct {
 	name    string
 	within  time.Duration
 	start   time.Duration
-	failure event.Failure // has only the place of the call
+	failure event.Failure // has only the place of the call, and the latest attempt
 
 	// These fields are used in kernel context.
 	process   *sched.Process
@@ -55,6 +55,13 @@ func (c *checks) beginWait(p *openWait) (end func()) {
 			out.LongestWait = max(out.LongestWait, c.w.sw.Elapsed()-p.start)
 		}
 	}
+}
+
+// noteAttempt notes that an attempt of a wait has failed.
+func (c *checks) noteAttempt(p *openWait, began time.Duration) {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p.failure.Attempt = event.Attempt{Goroutine: p.goroutine, Began: began, Ended: c.w.sw.Elapsed()}
 }
 
 // expire records the failure of the calling goroutine's wait, and ends the goroutine. If that is not the

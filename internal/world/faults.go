@@ -155,6 +155,7 @@ func (in *injector) script(class sched.Class, hosts []string, clause string) *in
 	if class != sched.ClassLink {
 		in.w.out.Faults.Scripted |= point.FamilyOf(class)
 		in.w.out.NoteFault()
+		in.w.out.Work.Faults++
 	}
 	if class == sched.ClassDisk { // the class does not tell delays from errors
 		in.w.out.Faults.Scripted |= point.DiskErrors

@@ -69,6 +69,7 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	h.w.out.Faults.Scripted |= point.Crashes
 	h.w.out.NoteFault()
 	if h.w.recorder == nil && h.w.request.Change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
+		h.w.out.Work.Faults++
 		sched.Leave()
 		return true
 	}

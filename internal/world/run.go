@@ -179,6 +179,9 @@ func (w *World) prepare(how *trial.Request) {
 	if how.Events {
 		w.record()
 	}
+	if how.Attempt.Goroutine != 0 {
+		w.waits.watch(how.Attempt)
+	}
 	if how.Accesses != nil {
 		w.recorder.Watch(*how.Accesses)
 	}

@@ -169,6 +169,7 @@ func (w *World) conclude(err error) {
 		w.out.FailAt(f)
 	}
 	w.faults.chaos.Tally(&w.out.Faults)
+	w.out.Work.Faults += w.faults.chaos.Effective()
 	if len(w.out.Witnessed.PowerLosses) > 0 {
 		w.out.Faults.Scripted |= point.LostData &^ w.out.Faults.Families
 	}

@@ -128,6 +128,9 @@ func (w *Checker) concludeOracle(place event.Frame, c witness.Conclusion) {
 		w.Warn(notice.WorkloadUndecided.With().Detailed(fmt.Sprintf("the oracle at %v gave up; use fewer clients or more keys", place)))
 	}
 	w.Probe(trial.Site{Kind: probing.Oracle, Name: place.String()}, c.Checked)
+	if c.Checked && c.Informed {
+		w.out.Work.Compared += uint64(c.Compared) //nolint:gosec // a count
+	}
 	if c.Checked {
 		w.Probe(trial.Site{Kind: probing.OracleCheck, Name: place.String()}, c.Informed)
 	}

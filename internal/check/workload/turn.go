@@ -85,7 +85,9 @@ func (c *Clients) count(a *attempt) {
 	sched.Enter()
 	defer sched.Leave()
 	c.noteProgress(a.succeeded)
+	c.w.out.Work.Operations++
 	if a.succeeded {
+		c.w.out.Work.Succeeded++
 		c.goodTurns++
 		c.w.Probe(trial.Site{Kind: probing.Turn, Name: a.op.Name}, true)
 	} else {
@@ -145,6 +147,7 @@ type attempt struct {
 	ended      bool         // the operation has returned, or its goroutine has exited
 	succeeded  bool
 	problem    string
+	span       event.Attempt // complete once it has ended
 
 	// These say how its client has counted it, and do not change once perform has returned.
 	failed  bool
@@ -190,6 +193,7 @@ func (c *Clients) launch(t turn, a *attempt) {
 		return
 	}
 	a.problem = "its goroutine or process exited"
+	a.span.Began = c.w.sw.Elapsed()
 	if r := c.w.Recorder(); r != nil && c.w.facts.RepeatedAt == 0 {
 		a.event = r.Operation(c.h.String(), t.op.Name, t.ID)
 	}
@@ -215,6 +219,7 @@ func (c *Clients) launch(t turn, a *attempt) {
 func (c *Clients) ended(a *attempt) {
 	sched.Enter()
 	defer sched.Leave()
+	a.span.Goroutine, a.span.Ended = sched.CurrentGoroutine(), c.w.sw.Elapsed()
 	if a.ended = true; a.event != nil {
 		a.event.End = c.w.sw.Elapsed()
 	}

@@ -29,6 +29,7 @@ type Message struct {
 	Protocol Name
 	Text     string // a short name, such as "POST /charge"; empty for unreadable TCP
 	Body     string // a printable excerpt of the payload, or ""
+	Payload  []byte // as far as the memory limits allow; without TLS, and not redacted
 	Role     event.Role
 	Query    *event.Query   // of an SQL command
 	Session  *event.Session // of an SQL result

@@ -40,6 +40,7 @@ type unit struct {
 	request    *unit    // in the opposite stream, or nil
 	parts      []extent // at least one, ascending
 	size       int
+	plaintext  []byte // of the parts, if they are in a tunnel
 	role       event.Role
 	query      *event.Query
 	session    *event.Session
@@ -56,6 +57,18 @@ func (s *stream) size() int {
 		return 0
 	}
 	return s.writes[len(s.writes)-1].end
+}
+
+// content returns the bytes of a unit that are among the data.
+func (s *stream) content(u *unit) []byte {
+	if u.plaintext != nil {
+		return u.plaintext
+	}
+	var b []byte
+	for _, part := range u.parts {
+		b = append(b, s.data[min(part.start, len(s.data)):min(part.end, len(s.data))]...)
+	}
+	return b
 }
 
 // rest returns the bytes that are left to decode.

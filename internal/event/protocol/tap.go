@@ -160,7 +160,7 @@ func (t *Tap) conversationOf(client *endpoint) conversation {
 func (e *endpoint) message(u *unit) Message {
 	m := Message{
 		From: e.host, To: e.peer.host, Src: e.local, Dst: e.remote,
-		Protocol: u.protocol, Text: oneLine(u.text), Body: u.body, Request: -1, Size: u.size,
+		Protocol: u.protocol, Text: oneLine(u.text), Body: u.body, Payload: e.content(u), Request: -1, Size: u.size,
 		Sent: e.writeAt(u.start()).time, Arrived: e.arrivalOf(u.end()), IsRequest: u.awaits, Role: u.role,
 		Query: u.query, Session: u.session,
 	}

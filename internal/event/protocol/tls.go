@@ -129,6 +129,7 @@ func (p plaintext) name(readable bool) string {
 func (t *tunnel) export() {
 	recordAt := func(offset int) extent { return t.records[len(t.writes)-len(t.writesFrom(offset))] }
 	for _, u := range t.units {
+		u.plaintext = t.content(u)
 		for i, part := range u.parts {
 			u.parts[i] = extent{recordAt(part.start).start, recordAt(part.end - 1).end}
 		}

@@ -25,7 +25,7 @@ func (r *Recorder) Held(a point.Action) {
 // Watch records the accesses in a window. It is called before the run.
 func (r *Recorder) Watch(w event.Window) {
 	r.window = w
-	r.reads = map[stream]event.SocketRead{}
+	r.reads = map[event.Inlet]event.SocketRead{}
 	r.earlier = map[uint32][]event.SharedAccess{}
 	r.world.ObserveAccesses(func(object uintptr, kind sched.Access, word uint32) {
 		r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
@@ -58,21 +58,16 @@ func (r *Recorder) access(a event.SharedAccess) {
 	r.Run.Accesses = append(r.Run.Accesses, a)
 }
 
-// A stream identifies what a socket receives.
-type stream struct {
-	src  string
-	port uint16
-}
-
-// read adds a successful read of the watched host.
-func (r *Recorder) read(c *point.SocketCall) {
-	s := stream{port: c.Local.Port()}
-	if !c.UDP {
-		s.src = netip.AddrPortFrom(c.Remote.Addr().Unmap(), c.Remote.Port()).String()
+// read notes a successful read of a host.
+func (r *Recorder) read(host, proto string, c *point.SocketCall) {
+	from := event.InletOf(proto, netip.AddrPortFrom(c.Remote.Addr().Unmap(), c.Remote.Port()).String(), c.Local.Port())
+	r.readers[inlet{host, from}] = sched.CurrentGoroutine()
+	if host != r.window.Host {
+		return
 	}
-	read := r.reads[s]
-	read.Src = s.src
-	read.Port = s.port
+	read := r.reads[from]
+	read.Src = from.Src
+	read.Port = from.Port
 	r.access(event.SharedAccess{Read: &read})
-	r.reads[s] = event.SocketRead{Nth: read.Nth + 1, Previous: r.world.Elapsed()}
+	r.reads[from] = event.SocketRead{Nth: read.Nth + 1, Previous: r.world.Elapsed()}
 }

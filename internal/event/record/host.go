@@ -49,8 +49,11 @@ func (h *Host) Call(c filecall.Call) {
 			e.Fate = event.Lied
 		}
 	case c.Op == filecall.Write:
-		e.Kind, e.Text = event.Write, protocol.Printable(c.Data)
-		if e = r.Add(*e); c.Err == 0 {
+		const excerpt = 256
+		e.Kind, e.Text = event.Write, protocol.Printable(c.Data[:min(len(c.Data), excerpt)])
+		e = r.Add(*e)
+		r.keep(e, c.Data)
+		if c.Err == 0 {
 			h.unsynced[c.Inode] = append(h.unsynced[c.Inode], e)
 		}
 	case c.Op == filecall.Read && c.Err == 0 && p.Op == event.Read && p.Fate == event.Done && p.Go == g && p.Inode == c.Inode && p.Off+int64(p.Size) == c.Off:

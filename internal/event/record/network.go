@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"cmp"
 	"net/netip"
 	"slices"
@@ -22,13 +23,15 @@ func (r *Recorder) packet(p simnet.PacketEvent) {
 		})
 		if p.Proto == "udp" {
 			e.Text = protocol.Datagram(p)
+			r.keep(e, bytes.Clone(p.Payload))
 		} else if e.Text == "" {
 			e.Text = protocol.Printable(p.Payload)
 		}
 		// Timers and arriving packets send on the stack of whichever goroutine happens to run them.
 		if h := sched.CurrentProcess(); h != nil && h.Machine().Name() == p.From && !r.world.Firing() {
 			o := r.origin()
-			if e.Line, e.Via = o.line, o.via; p.Size > 0 && p.Text == "" && protocol.IsOpaque(p.Payload) {
+			e.Line, e.Via, e.Stack = o.line, o.via, o.stack
+			if p.Size > 0 && p.Text == "" && protocol.IsOpaque(p.Payload) {
 				e.Function = o.messenger
 			}
 		} else {
@@ -116,13 +119,14 @@ func (r *Recorder) Finish() {
 		e := &event.Event{
 			Kind: event.Message, At: time.Duration(m.Sent - sched.Epoch), Host: m.From, To: m.To, Proto: string(m.Protocol),
 			Src: m.Src.String(), Dst: m.Dst.String(), Text: m.Text, Body: m.Body, Size: m.Size, IsRequest: m.IsRequest, Fate: event.Lost,
-			Role: m.Role, Query: m.Query, Session: m.Session,
+			Role: m.Role, Query: m.Query, Session: m.Session, Payload: m.Payload,
 		}
+		r.Run.Unsearchable = r.Run.Unsearchable || len(m.Payload) < m.Size
 		for _, number := range m.Packets {
 			if p := r.packets[number]; p != nil {
 				if p.Carries = append(p.Carries, e); p.At == e.At {
 					e.Line, e.Via, e.Go = p.Line, p.Via, p.Go
-					e.Function = p.Function
+					e.Function, e.Stack = p.Function, p.Stack
 				}
 				if m.Protocol != protocol.TCP {
 					e.Function, p.Function = "", ""

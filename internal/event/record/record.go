@@ -3,6 +3,7 @@
 package record
 
 import (
+	"bytes"
 	"fmt"
 	"runtime"
 	"slices"
@@ -21,6 +22,7 @@ type Recorder struct {
 	Run *event.Run
 
 	stopped bool
+	kept    int // bytes: see keep
 	world   *sched.World
 	net     *simnet.Network
 	lines   map[[depth]uintptr]origin // by stack
@@ -31,18 +33,18 @@ type Recorder struct {
 	cuts    map[[2]string]*event.Event
 
 	waits    map[uint32]*point.SocketCall // the call in which a goroutine has blocked, if it is its last
+	readers  map[inlet]uint32             // the last goroutine to read from each
 	listened map[event.Listener]bool
 	ports    map[port]time.Duration // when each last began to listen
 	opened   map[*simnet.Connection]time.Duration
 	resting  map[string]bool // stacks; nil until the first fault
 	rhythms  rhythms
 	silenced []*simnet.Connection
-	parents  map[uint32]uint32 // of the goroutines at the failure
 
 	// These are for Watch.
 	window  event.Window
-	reads   map[stream]event.SocketRead     // the next of each
-	earlier map[uint32][]event.SharedAccess // by goroutine
+	reads   map[event.Inlet]event.SocketRead // the next of each
+	earlier map[uint32][]event.SharedAccess  // by goroutine
 
 	faults    map[int]*event.Event        // of Chaos, by number
 	fault     *event.Event                // the last one, of Chaos or the test
@@ -61,7 +63,7 @@ func New(w *sched.World, n *simnet.Network, isS3 func(host string) bool) *Record
 		tap: protocol.NewTap(n, isS3), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
-		ports: map[port]time.Duration{}, opened: map[*simnet.Connection]time.Duration{},
+		readers: map[inlet]uint32{}, ports: map[port]time.Duration{}, opened: map[*simnet.Connection]time.Duration{},
 		rhythms: rhythms{waits: map[waiter]seenWait{}, places: map[place]event.Rhythm{}},
 	}
 	w.NoteUses()
@@ -76,7 +78,7 @@ func New(w *sched.World, n *simnet.Network, isS3 func(host string) bool) *Record
 // keeps only those that faults and failures consist of.
 func (r *Recorder) Add(e event.Event) *event.Event {
 	e.At, e.Go = r.world.Elapsed(), sched.CurrentGoroutine()
-	if r.stopped && e.Kind != event.Wait {
+	if r.stopped {
 		return &e
 	}
 	switch e.Kind {
@@ -92,6 +94,19 @@ func (r *Recorder) Add(e event.Event) *event.Event {
 	}
 	r.Run.Events = append(r.Run.Events, &e)
 	return &e
+}
+
+// keep gives a datagram or a write its payload, unless the run has too much. Databases fill new files with zeros.
+func (r *Recorder) keep(e *event.Event, payload []byte) {
+	const most = 128 << 20
+	if len(bytes.TrimLeft(payload, "\x00")) == 0 {
+		return
+	}
+	if r.kept+len(payload) <= most {
+		r.kept += len(payload)
+		e.Payload = payload
+	}
+	r.Run.Unsearchable = r.Run.Unsearchable || len(e.Payload) < e.Size
 }
 
 // An origin is where a stack is in the program: see [event.Lines] and [event.Messenger].
@@ -178,11 +193,14 @@ func (r *Recorder) noteResting(class sched.Class) {
 	}
 }
 
-// Failing marks the faults whose connections are still broken, when the run fails with these
-// blocked goroutines.
-func (r *Recorder) Failing(waits []sched.Wait) {
+// Failing records the state of a run at its failure: the blocked goroutines, the closed ports, and the
+// faults whose connections are still broken.
+func (r *Recorder) Failing(waits []sched.Wait, isTask map[uint32]bool, open []event.Listener) {
 	r.rhythms.sample(waits, r.world.Elapsed())
-	r.parents = r.world.Parents()
+	r.Run.Closed = slices.DeleteFunc(slices.Clone(r.Run.Listeners), func(l event.Listener) bool {
+		return slices.ContainsFunc(open, func(o event.Listener) bool { return o.Host == l.Host && o.Addr.Port() == l.Addr.Port() })
+	})
+	r.Run.Events = append(r.Run.Events, r.waitEvents(waits, isTask)...)
 	for _, c := range r.silenced {
 		if rule, client, server := c.Breaker(); client || server {
 			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
@@ -190,16 +208,36 @@ func (r *Recorder) Failing(waits []sched.Wait) {
 	}
 }
 
-// Blocked records a goroutine that is blocked when the run fails.
-func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
-	e := r.Add(event.Event{Kind: event.Wait, Host: w.Process, Text: w.State, Left: w.Left, Line: event.Innermost(g.Stack).String(), Blocked: g})
-	e.Go, g.Socket, g.Usual = w.Number, r.socketOf(w), len(g.Stack) > 0 && r.resting[fmt.Sprint(g.Stack)] && !g.Locking()
-	g.Parent = r.parents[w.Number]
-	e.Stack = g.Stack
-	g.Rhythm = r.rhythms.places[placeOf(w)]
-	for _, u := range w.For {
-		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})
+// Attempting records the blocked goroutines while one of them makes the attempt that will fail.
+func (r *Recorder) Attempting(goroutine uint32, isTask map[uint32]bool) {
+	r.Run.Attempter = goroutine
+	r.Run.Attempt = r.waitEvents(r.world.Blocked(), isTask)
+}
+
+func (r *Recorder) waitEvents(waits []sched.Wait, isTask map[uint32]bool) (list []*event.Event) {
+	parents, inlets := r.world.Parents(), map[uint32][]event.Inlet{}
+	for from, reader := range r.readers { //dst:ignore mapiter the lists serve as sets
+		inlets[reader] = append(inlets[reader], from.Inlet)
 	}
+	for i := range waits {
+		w := &waits[i]
+		g := event.GoroutineOf(w, isTask[w.Number])
+		g.Socket = r.socketOf(w)
+		g.Usual = len(g.Stack) > 0 && r.resting[fmt.Sprint(g.Stack)] && !g.Locking()
+		g.Parent = parents[w.Number]
+		g.Inlets = inlets[w.Number]
+		g.Rhythm = r.rhythms.places[placeOf(w)]
+		e := &event.Event{
+			Kind: event.Wait, At: r.world.Elapsed(), Go: w.Number, Host: w.Process, Text: w.State, Left: w.Left,
+			Line: event.Innermost(g.Stack).String(), Stack: g.Stack, Blocked: g,
+		}
+		for _, u := range w.For {
+			locked := event.FrameOf(u.Locked)
+			e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: locked.String(), Locked: locked, Ended: u.Ended, Killed: u.Killed})
+		}
+		list = append(list, e)
+	}
+	return list
 }
 
 // Stop ends the recording before the run ends. Only the blocked goroutines of a failure are still added.

@@ -26,6 +26,12 @@ type port struct {
 	number      uint16
 }
 
+// An inlet is one of a host.
+type inlet struct {
+	host string
+	event.Inlet
+}
+
 // Socket records a host's call on a socket, if it listens, blocks or fails.
 func (r *Recorder) Socket(host string, c *point.SocketCall) {
 	const mostCalls = 10_000
@@ -45,8 +51,8 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 		if l := (event.Listener{Host: host, Proto: proto, Addr: c.Local}); !r.listened[l] {
 			r.listened[l], r.Run.Listeners = true, append(r.Run.Listeners, l)
 		}
-	case c.Op == point.Receive && c.Err == 0 && host == r.window.Host:
-		r.read(c)
+	case c.Op == point.Receive && c.Err == 0:
+		r.read(host, proto, c)
 	case networkErrors[c.Err] != "" && len(r.Run.Calls) < mostCalls && !r.stopped:
 		e := event.Event{
 			Kind: event.Call, At: r.world.Elapsed(), Go: g, Host: host, Op: socketOps[c.Op], Proto: proto,
@@ -55,6 +61,7 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 		for g := range r.world.Lineage {
 			if !event.IsParallelDial(g.Stack) {
 				e.Line, e.Via = event.Lines(g.Stack)
+				e.Stack = event.ProgramStack(g.Stack)
 				break
 			}
 		}

@@ -59,6 +59,7 @@ type Record struct {
 
 	Statements bool           // the visits of fault points have the text of SQL statements
 	Accesses   *event.Window  // with Events: record the accesses in it
+	Attempt    event.Attempt  // with Events: record the goroutines during it
 	Stop       *time.Duration // the virtual time of a breakpoint
 }
 
@@ -154,6 +155,7 @@ type Outcome struct {
 	Taken    *point.Scenario // the steps that Input.Scenario had before the failure, or nil
 	CPU      time.Duration   // that a rerun has taken
 	Faults   Faults
+	Work     Work
 	Noticed  int // how often a mutation made a difference
 
 	BlockedAtFailure []sched.Wait // if the first failure is a timeout

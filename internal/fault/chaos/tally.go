@@ -30,6 +30,20 @@ func (e *Engine) Tally(t *trial.Faults) {
 	}
 }
 
+// Effective returns how many faults of e, which may be nil, have taken effect.
+func (e *Engine) Effective() (n uint64) {
+	for i := 0; e != nil && i < len(e.begun); i++ {
+		if e.begun[i].tookEffect() {
+			n++
+		}
+	}
+	return n
+}
+
+func (f *fault) tookEffect() bool {
+	return f.kind != nil && (!f.kind.in(badDisks) || f.hasFailedCall())
+}
+
 // anyFault lets a sweep detect that no seed had a fault.
 var anyFault = trial.Site{Kind: probing.Chaos}
 
@@ -39,7 +53,7 @@ func (e *Engine) probeEffects() {
 	var effective, probed Kinds
 	hadMain := e.had == inSequence && e.sequenceEnd > 0 // the faults of a sequence have ordinary kinds
 	for _, f := range e.begun {
-		if f.kind == nil || f.kind.in(badDisks) && !f.hasFailedCall() {
+		if !f.tookEffect() {
 			continue
 		}
 		effective |= 1<<f.kind.bit | pick(f.crashes > 0, crashes, 0) | pick(f.powerLosses > 0, powerLosses, 0)

@@ -41,7 +41,7 @@ func (op Op) String() string {
 }
 
 // MaxData is the maximum length of [Call.Data].
-const MaxData = 256
+const MaxData = 1 << 20
 
 // A Call is one operation on a host's disk.
 type Call struct {
@@ -62,7 +62,7 @@ type Call struct {
 
 	WriteOnly bool // the call is an open with O_WRONLY: Op is Open, Create or Truncate
 
-	Data    []byte        // the first bytes of a Write; valid until the observer returns
+	Data    []byte        // the first bytes of a Write
 	Err     syscall.Errno // 0 on success
 	Pending bool          // a slow disk delays the call, which is reported again if it completes
 }

@@ -125,8 +125,9 @@ func (o *Occurrence) Lines(frames int) []string {
 		s += " (schedule " + o.Schedule + ")"
 	}
 	lines := []string{s + o.stallNote()}
-	if o.Diagnosis != nil {
-		lines = append(lines, text.OneLine(o.Diagnosis.Headline))
+	lines = append(lines, o.Gist()...)
+	if o.Diagnosis != nil && o.Diagnosis.Remark != "" {
+		lines = append(lines, o.Diagnosis.Remark)
 	}
 	if len(o.Failures) > 0 && o.Failures[0].Advice != "" {
 		lines = append(lines, o.Failures[0].Advice)

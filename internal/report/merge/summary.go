@@ -42,6 +42,7 @@ func (s *sweep) mergeSummaries() {
 		n.Raced += a.summary.Raced
 		n.CutShort += a.summary.CutShort
 		n.Passing.Merge(a.summary.Passing)
+		n.Work.Add(a.summary.Work)
 		for faults, seeds := range a.summary.PassedWith {
 			n.AddPassed(faults, seeds)
 		}

@@ -172,7 +172,7 @@ func TestLargeRunInBrowser(t *testing.T) {
 			Text: fmt.Sprint("entry ", i), Fate: event.Delivered,
 		})
 	}
-	page := render(t, &report.Report{Diagnosis: &report.Diagnosis{Run: run}})
+	page := render(t, &report.Report{Failures: make([]event.Failure, 1), Seen: &report.Account{Run: run}})
 	if len(page) > 20*messages {
 		t.Errorf("the page has %d bytes, want at most 20 for each message", len(page))
 	}

@@ -37,14 +37,20 @@ const compressAbove = 100 << 10 // bytes of JSON
 
 // data is the input of the scripts.
 type data struct {
-	Report   *report.Report `json:"report"`
-	Seeds    []string       `json:"seeds,omitempty"` // JavaScript would round large numbers
-	Timeline *timeline      `json:"timeline,omitempty"`
+	Report   *report.Report    `json:"report"`
+	Failure  string            `json:"failure"`
+	Gist     []string          `json:"gist,omitempty"`
+	Paths    map[string]string `json:"paths"`           // the short form of each source file
+	Seeds    []string          `json:"seeds,omitempty"` // JavaScript would round large numbers
+	Timeline *timeline         `json:"timeline,omitempty"`
 }
 
-// Write writes the page of a report. A report without a diagnosis has no timeline.
+// Write writes the page of a report. A report without a recorded run has no timeline.
 func Write(w io.Writer, r *report.Report) error {
-	page := data{Report: r}
+	page := data{Report: r, Failure: r.Summary(), Gist: r.Gist(), Paths: map[string]string{}}
+	for _, f := range r.Frames() {
+		page.Paths[f.File] = f.ShortFile()
+	}
 	for _, seed := range r.Seeds {
 		page.Seeds = append(page.Seeds, strconv.FormatUint(seed, 10))
 	}
@@ -54,6 +60,8 @@ func Write(w io.Writer, r *report.Report) error {
 	}
 	if d := r.Diagnosis; d != nil && d.Run != nil {
 		page.Timeline, plain = newTimeline(d), append(plain, d.FullLines()...)
+	} else if a := r.Seen; a != nil && a.Run != nil {
+		page.Timeline, plain = newTimeline(&report.Diagnosis{Account: *a}), append(plain, r.Explanation...)
 	}
 	mediaType, encoded, err := page.encode()
 	if err != nil {

@@ -31,10 +31,13 @@ func retry() *report.Report {
 				{Proof: report.Required, Clause: "a response was lost", Details: []string{"a retried"}, Events: events[4:5]},
 				{Proof: report.Observed, Clause: "b created a file", Events: []*event.Event{{Text: "not in the run"}, events[2]}},
 			},
-			Failure:    event.Failure{At: 3e9, Message: events[5].Text, Stack: []event.Frame{{Function: "x/pay.Charge", File: "/x/b.go", Line: 9}}},
-			Run:        &event.Run{Hosts: []string{"a", "b"}, Events: events, Truncated: true},
-			Timeline:   []*event.Event{events[5], events[4], events[0]},
-			Values:     []string{"order-1"},
+			Failure: event.Failure{At: 3e9, Message: events[5].Text, Stack: []event.Frame{{Function: "x/pay.Charge", File: "/x/b.go", Line: 9}}},
+			Account: report.Account{
+				Facts:    []report.Fact{{Linked: true, Text: "order-1 went twice.", Details: []string{"a sent it"}, Events: events[:1]}},
+				Run:      &event.Run{Hosts: []string{"a", "b"}, Events: events, Truncated: true},
+				Timeline: []*event.Event{events[5], events[4], events[0]},
+				Values:   []string{"order-1"},
+			},
 			Difference: &event.Difference{Here: events[4], There: &event.Event{Kind: event.Message, At: 77e9, Host: "b", To: "a", Text: "200 OK", Fate: event.Delivered}},
 		},
 	}
@@ -72,7 +75,7 @@ func TestLevels(t *testing.T) {
 	for _, c := range cases {
 		run.Events = append(run.Events, &c.Event)
 	}
-	for i, r := range newTimeline(&report.Diagnosis{Run: run}).Rows {
+	for i, r := range newTimeline(&report.Diagnosis{Account: report.Account{Run: run}}).Rows {
 		if r.Level != cases[i].want {
 			t.Errorf("event %d (%s) has level %d, want %d", i, r.Kind, r.Level, cases[i].want)
 		}
@@ -91,9 +94,13 @@ func hostile() *report.Report {
 		Package: s, Test: s, Failures: []event.Failure{f, f}, Gaps: []string{s}, Notes: []string{s}, Saved: s,
 		Rerun: s, RerunMinimized: s, Continue: s, Debug: s,
 		Diagnosis: &report.Diagnosis{
-			Headline: s, Failure: f, Inevitable: s, Minimized: true, Values: []string{"amp", "34", "("},
-			Evidence: []report.Evidence{{Topic: report.Deadlock, Clause: s, Details: []string{s}, Events: events}},
-			Run:      &event.Run{Hosts: []string{s}, Events: events}, Timeline: events, Difference: &event.Difference{There: e},
+			Headline: s, Failure: f, Inevitable: s, Minimized: true,
+			Evidence:   []report.Evidence{{Topic: report.Network, Clause: s, Details: []string{s}, Events: events}},
+			Difference: &event.Difference{There: e},
+			Account: report.Account{
+				Facts: []report.Fact{{Linked: true, Text: s, Details: []string{s}, Events: events}},
+				Run:   &event.Run{Hosts: []string{s}, Events: events}, Timeline: events, Values: []string{"amp", "34", "("},
+			},
 		},
 	}
 }

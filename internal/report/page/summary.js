@@ -12,8 +12,8 @@ async function load(source) {
 	return new Response(new Response(bytes).body.pipeThrough(new DecompressionStream('gzip'))).json();
 }
 
-const {report, seeds = [], timeline} = await load($('data'));
-const diagnosis = report.diagnosis, events = timeline?.rows ?? [];
+const {report, failure: summaryOfFailure, gist = [], paths = {}, seeds = [], timeline} = await load($('data'));
+const diagnosis = report.diagnosis, facts = (diagnosis ?? report.seen)?.facts ?? [], events = timeline?.rows ?? [];
 
 // Markup is the result of the html template tag, which escapes every value that is not Markup.
 class Markup extends String {}
@@ -51,22 +51,26 @@ const unbroken = word => word.startsWith('-') && word.length < 40 ? html`<span c
 const command = line => line && html`<code class="command" title="Click to copy">${line.split(/( )/).map(unbroken)}</code>`;
 const link = (rows, title) => html`<button class="link" data-rows="${rows.join()}">${title}</button>`;
 
-const frame = s => html`<span title="${s.file}">  ${s.function?.split('/').pop()}  ${s.file.split('/').pop()}:${s.line}</span>\n`;
+const frame = s => html`<span title="${s.file}">  ${s.function?.split('/').pop()}  ${paths[s.file] ?? s.file.split('/').pop()}:${s.line}</span>\n`;
 const stack = s => html`<pre class="note"><b>${s.title}</b>\n${s.frames?.map(frame)}</pre>`;
 
 function failure(f) {
 	return [
-		html`<pre>${highlight(f.message)}</pre>`,
+		f.message !== summaryOfFailure && html`<pre>${highlight(f.message)}</pre>`,
 		f.stack && html`<pre class="note">${f.stack.map(frame)}</pre>`,
 		f.detail && fold('Details', html`<pre>${f.detail}</pre>`),
 	];
 }
 
-// lockWait draws a blocked goroutine and the holder of the lock that it needs.
-function lockWait(e) {
-	const holder = e.for?.[0], name = g => html`<b>goroutine ${g.go} of ${g.host ?? 'the test'}</b>`;
-	return holder && html`<div>${name(e)}<br>${e.line && `blocked at ${e.line}`}</div><em>→</em>
-		<div>${name(holder)} <em>${holder.killed ? 'killed' : holder.ended && 'exited'}</em><br>acquired the lock ${holder.line && `at ${holder.line}`}</div>`;
+function fact(f, i) {
+	const rows = timeline?.facts[i];
+	return html`<div class="fact ${f.linked && 'linked'}">
+		${!f.linked && f.subject !== 'value' && html`<span class="note">possibly unrelated</span>`}
+		${f.text !== gist[0] && html`<p>${highlight(f.text)}</p>`}
+		${f.details && html`<ul>${f.details.map(line => html`<li class="${line.startsWith(' ') && 'frames'}">${highlight(line.trim())}</li>`)}</ul>`}
+		${rows && link(rows, count(rows.length, 'event'))}
+		${fold('Stacks', f.stacks?.map(stack))}
+	</div>`;
 }
 
 function evidence(v, i) {
@@ -78,7 +82,6 @@ function evidence(v, i) {
 		<p>${highlight(v.clause)}</p>
 		${i < 2 ? list : fold('Details', list)}
 		${v.topic === 'race' ? [v.stacks?.slice(0, 2).map(stack), fold('More stacks', v.stacks?.slice(2).map(stack))] : fold('Stacks', v.stacks?.map(stack))}
-		${v.topic === 'deadlock' && html`<div class="locks">${rows?.map(i => lockWait(events[i]))}</div>`}
 	</div>`;
 }
 
@@ -132,15 +135,20 @@ function failures() {
 }
 
 function summary() {
-	const headline = diagnosis?.headline ?? 'The test failed. There is no diagnosis.';
 	const listed = seeds.slice(0, 12).join(', ') + (seeds.length > 12 ? ', …' : '');
 	const notice = (...body) => html`<div class="notice">${body}</div>`;
 	return html`<p class="note"><b title="${report.package}">${document.title}</b>
 			${report.ran > 1 && seeds.length > 0 && `· ${seeds.length} of ${report.ran} seeds failed this check`}${seeds.length > 1 && html`: <span title="${seeds.join(', ')}">${listed}</span>`}</p>
-		<h1 class="${headline.length > 130 && 'long'}">${headline}</h1>
-		${diagnosis?.complete === false && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
+		<h1 class="${summaryOfFailure.length > 130 && 'long'}">${shorten(summaryOfFailure, 300)}</h1>
+		${gist.map(line => html`<p class="gist">${highlight(line)}</p>`)}
 		${timeline?.truncated && notice('The run had too many events. Its later messages, file operations and output may be missing.')}
-		<div class="columns"><div>${[section('Evidence', evidenceList()), section('First difference from a passing run', difference())]}</div><div>
+		<div class="columns"><div>
+			${section('Seen in the run', facts.map(fact))}
+			${section('Evidence', evidenceList())}
+			${section('First difference from a passing run', difference())}
+			${diagnosis?.remark && html`<p class="note">${diagnosis.remark}</p>`}
+			${diagnosis?.complete === false && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
+		</div><div>
 			${failures()}
 			${section('Notes', report.notes?.map(note => html`<p class="note">${note}</p>`))}
 			${section('Not simulated', report.notSimulated?.map(gap => html`<p class="note">${gap}</p>`))}

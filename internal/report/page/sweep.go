@@ -57,8 +57,8 @@ func writeCauses(b *strings.Builder, o *report.Overview, dir string) {
 		for _, other := range r.Others {
 			fmt.Fprintf(b, "<p class=note>also %s</p>", escape(text.Shorten(other, 400)))
 		}
-		if best.Diagnosis != nil {
-			fmt.Fprintf(b, "<p>%s</p>", escape(best.Diagnosis.Headline))
+		for _, line := range best.Gist() {
+			fmt.Fprintf(b, "<p>%s</p>", escape(line))
 		}
 		if len(o.Tests) > 1 || best.Rerun == "" {
 			fmt.Fprintf(b, "<p class=note>%s</p>", escape(r.Label()))
@@ -66,6 +66,9 @@ func writeCauses(b *strings.Builder, o *report.Overview, dir string) {
 		state := escape(r.State())
 		if r.IsNew() {
 			state = "<em>" + state + "</em>"
+		}
+		if len(best.SetAside) > 0 {
+			fmt.Fprintf(b, "<p class=note>set aside: <code>%s</code></p>", escape(strings.Join(best.SetAside, " or ")))
 		}
 		fmt.Fprintf(b, "<pre class=command>%s</pre><td>%s<td>%s<br>%s\n", escape(best.Rerun), escape(r.Needs), r.Rate(), state)
 	}

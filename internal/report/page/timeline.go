@@ -26,7 +26,9 @@ type timeline struct {
 	Truncated bool          `json:"truncated"`
 	Values    []string      `json:"values,omitempty"`
 	Rows      []row         `json:"rows"`
-	Evidence  [][]int       `json:"evidence"` // the rows of each Evidence
+	Named     []string      `json:"named,omitempty"` // the hosts of the facts
+	Facts     [][]int       `json:"facts"`           // the rows of each Fact
+	Evidence  [][]int       `json:"evidence"`        // likewise
 
 	Departures [][]int `json:"departures,omitempty"` // the row of each Departure
 
@@ -40,12 +42,16 @@ type row struct {
 	*event.Event
 	Level   level  `json:"level"`
 	Label   string `json:"label,omitempty"` // if it is not the event's Text
+	Place   string `json:"place,omitempty"` // if it is not the event's Line
 	Outcome string `json:"outcome,omitempty"`
 	Dropped bool   `json:"dropped,omitempty"`
 }
 
 func newRow(e *event.Event, l level) row {
 	r := row{Event: e, Level: l, Outcome: e.Outcome(), Dropped: e.Dropped()}
+	if place := e.Place(); place != e.Line {
+		r.Place = place
+	}
 	if len(e.Carries) > 0 {
 		r.Label = "segment of " + e.Carries[0].Caption()
 	} else if label := e.Caption(); label != e.Text {
@@ -77,6 +83,10 @@ func newTimeline(d *report.Diagnosis) *timeline {
 	}
 	for _, i := range find(d.Timeline...) {
 		t.Rows[i].Level = levelWhy
+	}
+	for _, f := range d.Facts {
+		t.Facts = append(t.Facts, find(f.Events...))
+		t.Named = append(t.Named, f.Hosts()...)
 	}
 	for i, v := range d.Evidence {
 		t.Evidence[i] = find(v.Events...)

@@ -88,9 +88,9 @@ function layOut() {
 	paint();
 }
 
-// placeLanes gives each host a lane. Hosts without a visible event get one only if there are few.
+// placeLanes gives each host a lane. Those without a fact or a visible event get one only if there are few.
 function placeLanes() {
-	const width = $('diagram').clientWidth, narrow = isNarrow(), busy = new Set();
+	const width = $('diagram').clientWidth, narrow = isNarrow(), busy = new Set(timeline.named);
 	for (const r of rows) hostsOf(r.event).forEach(host => busy.add(host));
 	const all = [...new Set([...timeline.hosts ?? [], ...busy])];
 	const hosts = narrow ? [] : all.filter(host => all.length <= 5 || busy.has(host));
@@ -139,7 +139,7 @@ function drawRow(r, position) {
 		who(e) && html`<b>${who(e)}</b> `,
 		html`<span>${isFault(e) && !e.outcome ? html`<em>${excerpt(e)}</em>` : excerpt(e)}</span>`,
 		e.outcome && html` <em>${e.outcome}</em>`,
-		e.line && html` <code>${e.line}</code>`,
+		e.line && html` <code>${e.place ?? e.line}</code>`,
 	];
 	return [
 		r.notes.map(([kind, text], i) => html`<li class="${kind}" style="top:${r.top - (r.notes.length - i) * noteHeight}px"><time></time><span>${text}</span></li>`),

@@ -345,6 +345,9 @@ func (s *Sorter) summary(r *row) report.Group {
 			sum.Mildest, sum.Message, sum.Failure = x.Seed, x.Message, x.Symptom
 		}
 	}
+	if len(r.reports) > 0 {
+		sum.Report = r.reports[0]
+	}
 	sum.Apart = r.split && len(r.findings) == 0
 	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
 		rep := r.reports[i]
@@ -376,11 +379,14 @@ func (s *Sorter) Groups() (first, later []report.Group) {
 	return first, later
 }
 
-// Table returns the table of distinct failures, or "" if a report says as much.
+// Table returns the table of distinct failures.
 func (s *Sorter) Table() string {
-	if s.count.Failed < 2 && s.count.Known == 0 {
-		return ""
-	}
 	first, later := s.Groups()
 	return report.Table(append(first, later...), s.count.Passing)
+}
+
+// Results formats the reports, with the table.
+func (s *Sorter) Results() string {
+	first, later := s.Groups()
+	return report.Results(s.Reports, append(first, later...), s.count.Passing)
 }

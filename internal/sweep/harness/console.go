@@ -36,6 +36,17 @@ func (co *console) say(t *testing.T, message string) {
 	}
 }
 
+// announce says that a seed has failed. Under -v its subtest gets the failure. Otherwise that is printed
+// once, at the end, and the user hears of a new one only if that takes a while.
+func (co *console) announce(t *testing.T, rep *report.Report, isNew bool) {
+	switch endsNow := !co.sweeping() && co.set.Shrink == 0; {
+	case testing.Verbose():
+		co.say(t, rep.Result())
+	case isNew && !endsNow:
+		co.say(t, rep.Announcement())
+	}
+}
+
 // show shows a result that the user has asked for, even if the test passes.
 func (co *console) show(message string) {
 	if testbin.ClaimNotice(co.test.Name, message) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
@@ -12,7 +13,6 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
-	"github.com/dstkit/dst/internal/sweep/planner"
 )
 
 // explain diagnoses a run. If its report is then the best one of its cause, the minimized run is saved.
@@ -20,6 +20,9 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 	s := dg.sweep
 	replaced := slices.DeleteFunc(slices.Clone(s.Reports), func(old *report.Report) bool { return !rep.Replaces(old) })
 	d := dg.diagnose(r, rep, budget, diagnosisLines)
+	if d == nil && len(replaced) > 0 {
+		rep.Seen, rep.Explanation = replaced[0].Seen, replaced[0].Explanation
+	}
 	s.AddReport(rep)
 	if d != nil {
 		finding := report.Finding{
@@ -35,6 +38,9 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 	}
 	alike := s.ReportsLike(rep)
 	leads := alike[0] == rep
+	if leads && rep.Account() == nil {
+		dg.observe(r, rep)
+	}
 	if d != nil && dg.saves() && (leads || r.file != nil) {
 		if err := dg.regressions.save(r, rep, d, slices.Concat(replaced, alike[1:])); err != nil {
 			rep.Notes = append(rep.Notes, "cannot save the minimized run: "+err.Error())
@@ -42,30 +48,24 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 	}
 	dg.reporter.writeFiles(t, r, rep)
 	s.AddReport(rep) // with its files
-	if d != nil && d.Slow && dg.sweeping() && r.file == nil {
-		dg.printEarly(rep, alike[0])
-	}
 }
 
-// printEarly shows the result of a slow diagnosis, unless the sweep is about to end. Best is the best
-// report of its cause.
-func (dg *diagnoser) printEarly(rep, best *report.Report) {
-	_, more := planner.Next(dg.sweep.Subjects(), dg.budget())
-	if !more && !dg.hasSeedsLeft() {
+// observe adds the facts of a run to its report, which takes one more run.
+func (dg *diagnoser) observe(r *run, rep *report.Report) {
+	if r.out.RanAway() || !r.out.Repeats() || dg.timeLeft() < time.Second+2*r.took {
 		return
 	}
-	if best != rep {
-		if rep.Diagnosis.Cause != nil && rep.Seed != best.Seed {
-			dg.console.say(dg.t, fmt.Sprintf("seed %d has the cause of seed %d", rep.Seed, best.Seed))
-		}
+	dg.sweep.Enter(sweep.Diagnosing)
+	defer dg.sweep.Enter(sweep.Idle)
+	f := rep.Failures[0]
+	o := dg.runner.control(r.out.Seed(), trial.Request{Input: r.settled.Input, Record: trial.Record{Events: true, Attempt: f.LastAttempt()}})
+	if o.Fingerprint() != r.out.Fingerprint() {
 		return
 	}
-	rep.Seeds = dg.sweep.SeedsOf(rep)
-	dg.reporter.suggestSetAside(rep)
-	shown := *rep
-	dg.sweep.PruneHints(&shown)
-	dg.console.say(dg.t, shown.Block())
-	rep.Printed = true
+	dg.runner.label(r.input, o)
+	rep.Seen = diagnose.Observe(o.Events, f)
+	rep.Explanation = rep.Seen.Lines(diagnosisLines)
+	rep.Debug = dg.commandsOf(r.input).Debug
 }
 
 // diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none. The run
@@ -132,6 +132,7 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 		dg.console.say(dg.t, fmt.Sprintf("minimized seed %d: %s", r.Seed, d.Passes))
 	}
 	d.Replay = dg.regressions.replaySource(r, d)
+	rep.Seen, rep.Debug = nil, ""
 	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
 	if !d.Minimized {
 		rep.Debug = dg.commandsOf(r.input).Debug

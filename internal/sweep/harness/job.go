@@ -122,16 +122,18 @@ func (dg *diagnoser) reportFailure(t *testing.T, r *run) {
 	r = dg.regressions.focusOnSaved(r)
 	rep := dg.reporter.newReport(r)
 	first := s.IsNew(rep.Symptom()) && len(s.Reports) < maxReports
+	diagnosesNow := r.file != nil || first && !dg.sweeping()
+	if first && !diagnosesNow {
+		dg.observe(r, rep)
+	}
 	if first || s.Count.Failed <= maxReports {
 		dg.reporter.writeFiles(t, r, rep)
 	}
 	if first {
 		s.AddReport(rep)
 	}
-	if first && !r.result.Announced || testing.Verbose() {
-		dg.console.say(t, rep.Announcement())
-	}
-	if r.file != nil || first && !dg.sweeping() {
+	dg.console.announce(t, rep, first && !r.result.Announced)
+	if diagnosesNow {
 		budget := dg.limitFor(r)
 		if budget.Time == 0 && dg.set.Shrink != 0 && dg.opts.Tool == nil {
 			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; raise the limit of -dst.budget, -dst.shrink or -timeout")
@@ -205,6 +207,7 @@ func (dg *diagnoser) ensureReports() {
 		s.Enter(sweep.Diagnosing)
 		if r := dg.runner.runAgain(inputOfSample(x)); r.out.Failed() {
 			rep := dg.reporter.newReport(r)
+			dg.observe(r, rep)
 			dg.reporter.writeFiles(dg.t, r, rep)
 			s.AddReport(rep)
 		}

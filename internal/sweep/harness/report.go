@@ -133,7 +133,7 @@ func (rp *reporter) noteEarlierFailure(r *run, rep *report.Report, minimized *tr
 	}
 }
 
-// writeFiles writes a report as text and, if it has a diagnosis, as a page.
+// writeFiles writes a report as text and, if it has a recorded run, as a page.
 func (rp *reporter) writeFiles(t *testing.T, r *run, rep *report.Report) {
 	rp.writeFilesWith(t, r.input, rep, func() string { return rep.Text(r.out) })
 }
@@ -151,7 +151,7 @@ func (rp *reporter) writeFilesWith(t *testing.T, in input, rep *report.Report, f
 	if in.focus.Alone && in.file == nil { // another failure of the seed may have its own report
 		base += fmt.Sprintf("-%04x", uint16(sched.Thing(fmt.Sprint(in.focus.Essence())).Key())) //nolint:gosec // a short hash
 	}
-	if err == nil && rep.Diagnosis != nil {
+	if err == nil && rep.Account() != nil {
 		rep.Page = base + ".html"
 		err = writePage(rep)
 	}
@@ -166,7 +166,7 @@ func (rp *reporter) writeFilesWith(t *testing.T, in input, rep *report.Report, f
 }
 
 func writePage(rep *report.Report) error {
-	if rep.Page == "" || rep.Diagnosis.Run == nil { // the events did not survive a crash
+	if rep.Page == "" || rep.Account().Run == nil { // the events did not survive a crash
 		return nil
 	}
 	return artifact.Write(rep.Page, 0o600, func(w io.Writer) error { return page.Write(w, rep) })

@@ -47,6 +47,8 @@ type run struct {
 	packets string        // the path of the capture, or ""
 	note    string        // on what became of a saved failure, or ""
 
+	settled trial.Request // of out, after its appeals
+
 	checkpoint *shrink.Checkpoint // of its diagnosis, while that is postponed
 	unrelated  bool               // its failure turned up in the search for another, saved one
 }
@@ -155,7 +157,7 @@ func (rn *runner) execute(seed uint64, req trial.Request) *run {
 	before := rn.state.get()
 	rn.appeals.Settle(seed, req, func(seed uint64, req trial.Request) *trial.Outcome {
 		rn.state.dropLog(before) // that of a replaced run
-		r.start = req.Start
+		r.start, r.settled = req.Start, req
 		began := time.Now()
 		r.out, r.logged = rn.executeOnce(seed, req)
 		r.took = time.Since(began)
@@ -252,7 +254,7 @@ func (rn *runner) firstRun(t *testing.T, in input) *run {
 		o.Failures = expected
 	}
 	o.Known = o.Known && o.Expected
-	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
+	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Work: o.Work, Took: time.Since(start)}
 	r.result.OwnSteps = o.BodySteps - min(o.BatchSteps, o.BodySteps)
 	r.result.LongestWait = o.LongestWait
 	r.result.Busy = o.Busy

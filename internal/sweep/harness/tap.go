@@ -30,6 +30,8 @@ type loggedError struct {
 	earlier int // see [event.Failure.Logged]
 	stack   []uintptr
 	grade   event.Grade
+
+	goroutine uint32
 }
 
 // indentation precedes each line of a log, and once more each continuation line of a message.
@@ -66,7 +68,7 @@ func (t *tap) note(line []byte, now time.Duration) {
 	if stack = stack[:runtime.Callers(3, stack)]; !callsError(stack) {
 		return
 	}
-	t.errors = append(t.errors, loggedError{message: bytes.Clone(line), at: now, earlier: t.count, stack: stack})
+	t.errors = append(t.errors, loggedError{message: bytes.Clone(line), at: now, earlier: t.count, stack: stack, goroutine: sched.CurrentGoroutine()})
 	t.open = true
 	if !t.mayBeSetAside(&t.errors[len(t.errors)-1]) {
 		t.count++
@@ -117,7 +119,7 @@ func (t *tap) fail(o *trial.Outcome, logged string) {
 func (e loggedError) failure() event.Failure {
 	place, rest, _ := strings.Cut(string(e.message), ": ")
 	f := event.Failure{Kind: event.FailedCheck, At: e.at, Message: strings.TrimSpace(string(e.message)), Text: strings.TrimRight(rest, " \n")}
-	f.Grade = e.grade
+	f.Grade, f.Reporter = e.grade, e.goroutine
 	for _, frame := range slices.Backward(event.ProgramStack(e.stack)) {
 		if frame.String() == path.Base(place) { // package testing has skipped the helpers
 			f.Place = frame

@@ -102,9 +102,7 @@ func (h *harness) endUnrepeated(t *testing.T, local *run, remote *sweep.Result) 
 	if first {
 		s.AddReport(rep)
 	}
-	if first && !remote.Announced || testing.Verbose() {
-		h.console.say(t, rep.Announcement())
-	}
+	h.console.announce(t, rep, first && !remote.Announced)
 }
 
 // reportOfWorker returns the report of a worker's run, whose failure the local run has not had.

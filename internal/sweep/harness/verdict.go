@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
@@ -45,8 +46,6 @@ func (h *harness) conclude() {
 		h.console.notice(notice.VerifySkipped.With("all fresh seeds had the profile " + h.opts.Profile))
 	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
 		h.console.show(h.verified)
-	case h.requested && n.Ran > 1:
-		h.console.say(h.t, fmt.Sprintf("%d of %d seeds passed", n.Ran-n.Skipped, n.Ran))
 	}
 }
 
@@ -86,6 +85,20 @@ func (h *harness) noticeSeeds() {
 	}
 }
 
+// notePass says what a pass is worth. Like go test, dst has a line for each test under -v, and otherwise
+// one for the package, which the supervisor prints.
+func (h *harness) notePass() {
+	s := h.sweep
+	passed := s.Count.CountPassed(0)
+	switch {
+	case h.t.Failed() || passed == 0 || h.opts.Tool != nil || h.opts.Expect != nil:
+	case testing.Verbose():
+		h.console.say(h.t, report.Worth(passed, s.Count.Work))
+	default:
+		s.Vouched = passed
+	}
+}
+
 // finish completes and presents the reports. Stopped says why the sweep ended early, or is "".
 func (h *harness) finish(stopped string) {
 	h.t.Helper()
@@ -105,6 +118,7 @@ func (h *harness) finish(stopped string) {
 		s.CPU = h.used()
 		s.Count.DiagnosisCPU = h.diagnoser.spent.Diagnosis
 		s.Count.Wait = h.diagnoser.expense.usualWait()
+		h.notePass()
 		s.Finish(stopped)
 		h.console.showPoints()
 	}
@@ -126,5 +140,5 @@ func (h *harness) finish(stopped string) {
 			h.t.Logf("saved seed %d as the regression case %s", rep.Seed, f.Path)
 		}
 	}
-	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports), s.Table(), h.reporter.writeFront())
+	fmt.Fprint(h.t.Output(), s.Results(), h.reporter.writeFront())
 }

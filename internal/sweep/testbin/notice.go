@@ -60,6 +60,11 @@ func Notice(message string) {
 		return
 	}
 	BypassCache() // a cached result would not repeat the notice
+	Remark(message)
+}
+
+// Remark is like [Notice], for a message that a cached result may lack.
+func Remark(message string) {
 	message = "dst: " + strings.ReplaceAll(text.Printable(secret.Known().Text(message)), "\n", "\n    ")
 	if OutputShown() || rerun.AddNotice(noticeFile, message) != nil {
 		fmt.Println(message)

@@ -1,0 +1,166 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/errlog"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// hostFacts returns the hosts that are down or do not listen, and the files over which processes have ended.
+func (s *scene) hostFacts() (list []report.Fact) {
+	for _, host := range s.run.Hosts {
+		changes := s.changesOf(host)
+		exit := lastOf(filter(changes, isExit))
+		f, isNews := s.stateOf(host, changes)
+		isFailure := s.failure.Host == host && s.failure.EndsProcess()
+		if exit != nil && endedItself(exit) && (isNews || isFailure) {
+			s.addEnding(&f, exit)
+			if file, ok := s.fatalFile(exit); ok {
+				file.Linked = f.Linked || isFailure
+				list = append(list, file)
+			}
+		}
+		if isNews {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+// changesOf returns the Boot and Exit events of a host up to the failure. That of a panic comes a little later.
+func (s *scene) changesOf(host string) []*event.Event {
+	all := filter(s.run.Events, func(e *event.Event) bool { return e.Host == host && (e.Kind == event.Boot || isExit(e)) })
+	n := len(filter(all, func(e *event.Event) bool { return e.At <= s.failure.At }))
+	if s.failure.Host == host && s.failure.EndsProcess() {
+		n = slices.IndexFunc(all, func(e *event.Event) bool { return isExit(e) && e.At >= s.failure.At }) + 1
+	}
+	return all[:n]
+}
+
+func isExit(e *event.Event) bool { return e.Kind == event.Exit }
+
+func hasFailed(exit *event.Event) bool {
+	return exit.Fate == event.Aborted || exit.Fate == event.Panicked
+}
+
+func endedItself(exit *event.Event) bool { return exit.Fate == event.Exited || hasFailed(exit) }
+
+// stateOf describes a host, given its Boot and Exit events. It reports false if there is nothing to say.
+func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool) {
+	latest, exit := lastOf(changes), lastOf(filter(changes, isExit))
+	f := report.Fact{Subject: report.HostState}
+	isFailing := s.failure.Host == host
+	closed := s.closedPorts(host)
+	isServer := slices.ContainsFunc(s.run.Listeners, func(l event.Listener) bool { return l.Host == host })
+	switch {
+	case latest == nil:
+		return f, false
+	case latest == exit && exit.Fate == event.Exited && !isServer && !isFailing: // it has done its work
+		return f, false
+	case latest == exit && isFailing && saysAll(changes):
+		return f, false
+	case latest == exit:
+		f.Text = fmt.Sprintf("%s is not running: its last process %s.", host, s.ending(exit))
+	case len(closed) > 0:
+		f.Text = fmt.Sprintf("%s has run since %s, but does not listen on port %s.", host, text.Seconds(latest.At), text.List(closed))
+	case exit != nil && hasFailed(exit) && s.failure.At-exit.At < max(s.failure.Waited, longWait):
+		f.Text = fmt.Sprintf("%s has been restarted: its previous process %s.", host, s.ending(exit))
+	default:
+		return f, false
+	}
+	gaveUp := latest == exit && endedItself(exit)
+	f.Linked = gaveUp || s.waitedInVain() && s.wasMissed(host)
+	f.Events = []*event.Event{latest}
+	return f, true
+}
+
+// saysAll reports whether the failure of a host leaves nothing to add about its last process: that was killed
+// when it did not stop, or has panicked other than in a restart.
+func saysAll(changes []*event.Event) bool {
+	const startup = 10 * time.Second
+	boot, exit := changes[max(len(changes)-2, 0)], lastOf(changes)
+	inRestart := len(changes) > 2 && exit.At-boot.At < startup
+	return !endedItself(exit) || exit.Fate == event.Panicked && !inRestart
+}
+
+// ending says when and how a process has ended, as a predicate.
+func (s *scene) ending(exit *event.Event) string {
+	how := text.Shorten(text.FirstLine(exit.Text), 100)
+	if exit.Host == s.failure.Host && exit.At >= s.failure.At && hasFailed(exit) {
+		how = "this failure"
+	}
+	return fmt.Sprintf("ended at %s, %s after it had started (%s)", text.Seconds(exit.At), text.Span(exit.At-life(s.run, exit)[0].At), how)
+}
+
+// closedPorts returns the ports on which a host has been dialed in vain during the failing attempt, although
+// it has listened there before.
+func (s *scene) closedPorts(host string) (ports []string) {
+	const firstEphemeral = 32768 // such ports are meant to come and go
+	for _, l := range s.run.Closed {
+		port := strconv.Itoa(int(l.Addr.Port()))
+		if l.Host != host || l.Addr.Port() >= firstEphemeral || slices.Contains(ports, port) {
+			continue
+		}
+		if slices.ContainsFunc(s.misses(host), func(p *event.Event) bool { return p.Fate == event.Refused && portOf(p.Dst) == l.Addr.Port() }) {
+			ports = append(ports, port)
+		}
+	}
+	return ports
+}
+
+// misses returns the packets that have not reached a host during the failing attempt, or shortly before.
+func (s *scene) misses(host string) []*event.Event {
+	const backoff = 30 * longWait // a client may wait for that long between two dials
+	since := s.failure.LastAttempt().Began - backoff
+	return filter(s.past, func(p *event.Event) bool { return p.To == host && p.At >= since && p.Dropped() })
+}
+
+// wasMissed reports whether a packet for a host was lost since its process has last ended or started.
+func (s *scene) wasMissed(host string) bool {
+	p := lastOf(s.misses(host))
+	return p != nil && !slices.ContainsFunc(s.past, func(e *event.Event) bool {
+		return e.At > p.At && e.To == host && e.Dst == p.Dst && e.Fate == event.Delivered
+	})
+}
+
+// addEnding adds to a fact what a process did before it ended by itself, and how the one before it had ended.
+func (s *scene) addEnding(f *report.Fact, exit *event.Event) {
+	events := filter(life(s.run, exit), func(e *event.Event) bool { return e.Host == exit.Host })
+	if exit.Fate != event.Panicked && len(exit.Stack) > 0 {
+		f.Details = append(f.Details, "it exited in "+report.CallChain(exit.Stack, frames))
+	}
+	if reason := errlog.Reason(outputOf(events)); reason != "" && exit.Host != s.failure.Host {
+		f.Details = append(f.Details, "its last output: "+text.Shorten(reason, 200))
+	}
+	if op := lastOf(filter(events, func(e *event.Event) bool { return e.File != "" && e.Go == exit.Go })); op != nil && exit.At-op.At < longWait {
+		f.Details = append(f.Details, "its last file operation: "+withOutcome(doing(op), op))
+	}
+	earlier := filter(s.past, func(e *event.Event) bool { return e.Kind == event.Exit && e.Host == exit.Host && e.At <= events[0].At })
+	if previous := lastOf(earlier); previous != nil && previous != exit {
+		f.Details = append(f.Details, "the process before it "+s.ending(previous))
+	}
+	f.Stacks = addStacks(nil, []*event.Event{exit})
+}
+
+func withOutcome(description string, e *event.Event) string {
+	if e.Outcome() == "" {
+		return description
+	}
+	return description + ": " + e.Outcome()
+}
+
+// outputOf returns the lines that a host has written among some events.
+func outputOf(events []*event.Event) (lines []string) {
+	for _, e := range events {
+		if e.FD != 0 {
+			lines = append(lines, e.Text)
+		}
+	}
+	return lines
+}

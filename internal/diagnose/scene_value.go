@@ -1,0 +1,274 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
+	"github.com/dstkit/dst/internal/event/errlog"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// valueFacts returns the ways of the values that the failure is about. The error of an outage may quote a
+// value, but any other would have met the same.
+func (s *scene) valueFacts() (list []report.Fact) {
+	const most = 2
+	trails := s.trails[:min(len(s.trails), most)]
+	if len(s.failure.Mentions) > 0 {
+		trails = last(s.trails, most)
+	} else if cause.ShowsOutage(&s.failure) || s.failure.Kind == event.Leak || s.failure.Goroutine != 0 {
+		return nil
+	}
+	if f, ok := s.staleRead(trails); ok {
+		return []report.Fact{f}
+	}
+	for _, t := range trails {
+		list = append(list, s.wayOf(t))
+	}
+	return list
+}
+
+// wayOf says where a value went, and where its way differs from that of others.
+func (s *scene) wayOf(t *trail) report.Fact {
+	f := report.Fact{Subject: report.ValueWay}
+	value := text.Shorten(t.text, 60)
+	if len(t.carriers) == 0 {
+		f.Text = value + " could not be followed: it is too short to tell from other data."
+		if len(t.text) >= shortValue {
+			f.Text = value + " could not be followed: no message or file write has it as plain text."
+		}
+		return f
+	}
+	latest, sequel := lastOf(t.carriers), ""
+	d, departs := s.departureOf(t)
+	switch {
+	case departs && d.repeats != nil:
+		f.Text = fmt.Sprintf("%s %s %s%s.", value, went(d.repeats[0]), times(len(d.repeats)), d.contrast())
+		if fate, events := s.fateOf(d.repeats[0], t); fate != "" {
+			f.Text += " The first time, " + fate + "."
+			f.Events = events
+		}
+		f.Events = append(f.Events, d.repeats[:2]...)
+	case departs:
+		latest = lastOf(filter(t.carriers, func(e *event.Event) bool {
+			return holderOf(e) == d.example.Host || e.Host == d.example.Host && e.Dropped()
+		}))
+		sequel = fmt.Sprintf(" %s then %s; this one was not seen to.", d.others(), went(d.example))
+		fallthrough
+	default:
+		fate, events := s.fateOf(latest, t)
+		f.Text = strings.TrimSuffix(fmt.Sprintf("%s %s; %s", value, went(latest), fate), "; ") + "." + sequel
+		f.Events = slices.Concat([]*event.Event{latest}, events, s.outputAfter(latest))
+	}
+	f.Linked = departs || t.mention != nil
+	s.addWay(&f, t)
+	return f
+}
+
+// outputAfter returns the first lines that a host has written when a value had reached it.
+func (s *scene) outputAfter(carrier *event.Event) []*event.Event {
+	const most = 2
+	arrived := carrier.At
+	if carrier.IsMessage() {
+		arrived = carrier.End
+	}
+	lines := filter(s.past, func(e *event.Event) bool {
+		return e.FD != 0 && e.Host == holderOf(carrier) && arrived <= e.At && e.At < arrived+prompt
+	})
+	return lines[:min(len(lines), most)]
+}
+
+func times(n int) string {
+	if n == 2 {
+		return "twice"
+	}
+	return text.Count(n, "time")
+}
+
+// addWay adds the first carrier of each step to a fact, and what has destroyed the copies on disks.
+func (s *scene) addWay(f *report.Fact, t *trail) {
+	order, carriers := t.steps()
+	for _, key := range order {
+		f.Events = append(f.Events, carriers[key][0])
+	}
+	for _, host := range s.run.Hosts {
+		write := lastOf(filter(t.carriers, func(e *event.Event) bool { return e.Kind == event.Write && e.Host == host }))
+		if write == nil {
+			continue
+		}
+		if line := fmt.Sprintf("%s last wrote it in %s", host, report.CallChain(write.Stack, frames)); len(write.Stack) > 0 && len(f.Details) == 0 {
+			f.Details = append(f.Details, line)
+		}
+		if end := s.destroyerOf(write, t); end != nil && len(end.Stack) > 0 {
+			f.Details = append(f.Details, fmt.Sprintf("%s destroyed its copy at %s, by %s in %s", host, text.Seconds(end.At), end.Label(), report.CallChain(end.Stack, frames)))
+		}
+	}
+	if s.run.Unsearchable || s.run.Truncated {
+		f.Details = append(f.Details, "the run had too much data to search all of it")
+	}
+	f.Stacks = addStacks(nil, f.Events)
+}
+
+// went describes a carrier as a predicate of its value.
+func went(e *event.Event) string {
+	switch e.Kind {
+	case event.Write:
+		return fmt.Sprintf("was written to %s on %s%s", e.Files(), e.Host, at(e))
+	case event.Log:
+		return fmt.Sprintf("was logged by %s in %q", e.Host, text.Shorten(errlog.Quote(e.Text), 80))
+	}
+	return fmt.Sprintf("went from %s to %s in %s%s", e.Host, cmp.Or(e.To, e.Dst), name(e), at(e))
+}
+
+// fateOf says what became of a carrier, or returns "", and the events that show it.
+func (s *scene) fateOf(e *event.Event, t *trail) (fate string, events []*event.Event) {
+	var parts []string
+	add := func(part string, shown *event.Event) {
+		parts = append(parts, part)
+		if shown != nil {
+			events = append(events, shown)
+		}
+	}
+	response := lastOf(filter(s.past, func(m *event.Event) bool { return m.Request == e }))
+	switch end := s.destroyerOf(e, t); {
+	case e.Dropped():
+		return "that was not delivered", nil
+	case e.Error != "":
+		return "that failed: " + e.Error, nil
+	case e.Kind == event.Write && e.Outcome() != "":
+		return "that write was " + e.Outcome(), nil
+	case end != nil:
+		return fmt.Sprintf("at %s it was gone, after %s", text.Seconds(end.At), withOutcome(end.Label(), end)+at(end)), []*event.Event{end}
+	case response != nil && response.Fate != event.Delivered:
+		add("the response was not delivered", response)
+	case e.Query != nil && s.transactionFate(e) != "":
+		add(s.transactionFate(e), response)
+	case response != nil:
+		add(fmt.Sprintf("the response was %q", text.Shorten(response.Text, 60)), response)
+	case e.IsRequest:
+		add("there was no response", nil)
+	}
+	// Only a copy in memory ends with its process.
+	holder := holderOf(e)
+	exit := firstOf(filter(s.past, func(x *event.Event) bool { return x.Kind == event.Exit && x.Host == holder && x.At >= e.At }))
+	movedOn := exit != nil && slices.ContainsFunc(t.carriers, func(c *event.Event) bool { return c.Host == holder && c.At > exit.At })
+	if exit != nil && !movedOn && e.Kind != event.Write && e.Query == nil {
+		add(fmt.Sprintf("%s later, that process of %s ended (%s)", text.Span(exit.At-e.At), holder, text.Shorten(exit.Text, 60)), exit)
+	}
+	return strings.Join(parts, ", and "), events
+}
+
+// transactionFate says whether an SQL statement that changes a table was committed, or returns "".
+func (s *scene) transactionFate(e *event.Event) string {
+	ofConnection := filter(s.past, func(m *event.Event) bool { return m.Src == e.Src && m.Dst == e.Dst || m.Src == e.Dst && m.Dst == e.Src })
+	for _, t := range transactionsOf(ofConnection) {
+		switch {
+		case !slices.ContainsFunc(t.writes(), func(w *statement) bool { return w.Event == e }):
+		case t.committed() > 0:
+			return "that was committed"
+		case t.rollsBack:
+			return "that was rolled back"
+		default:
+			return "no commit of that was confirmed"
+		}
+	}
+	return ""
+}
+
+// destroyerOf returns the event that has removed, cut off or overwritten what a write had stored, or nil.
+func (s *scene) destroyerOf(write *event.Event, t *trail) *event.Event {
+	offset := write.Off + int64(max(indexOf(write.Payload, t.text), 0))
+	return firstOf(filter(s.past[slices.Index(s.past, write)+1:], func(e *event.Event) bool {
+		if write.Kind != event.Write || e.Host != write.Host || e.Inode != write.Inode || e.Fate == event.Failed {
+			return false
+		}
+		overwrites := e.Kind == event.Write && e.Off <= offset && offset < e.Off+int64(e.Size) && !slices.Contains(t.carriers, e)
+		cuts := e.Op == event.Truncate && int64(e.Size) <= offset
+		return overwrites || cuts || e.Op == event.Remove || e.Fate == event.Gone || e.Fate == event.Old
+	}))
+}
+
+// A departure is a step that a value has missed, or has taken more often than its siblings.
+type departure struct {
+	example   *event.Event   // of a sibling that has taken the missed step
+	repeats   []*event.Event // the carriers of the repeated step
+	agree, of int            // siblings
+}
+
+func (d departure) others() string {
+	if d.of == 1 {
+		return "Another value"
+	}
+	return fmt.Sprintf("In %d of %d cases, another value", d.agree, d.of)
+}
+
+func (d departure) contrast() string {
+	if d.of == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %d of %s did so once", d.agree, text.Count(d.of, "other value"))
+}
+
+// departureOf returns the departure on which most siblings agree. Among equals, that is the earliest.
+// A missed step must start on a host that the value has reached.
+func (s *scene) departureOf(t *trail) (best departure, ok bool) {
+	siblings := s.siblingsOf(t)
+	order, own := t.steps()
+	var missed []step
+	taken, once, examples := map[step]int{}, map[step]int{}, map[step]*event.Event{}
+	for _, sibling := range siblings {
+		theirs, carriers := sibling.steps()
+		for _, key := range theirs {
+			e := carriers[key][0]
+			taken[key]++
+			once[key] += 1 - unless(len(carriers[key]) == 1)
+			isNext := slices.ContainsFunc(order, func(reached step) bool { return reached.host == e.Host })
+			if own[key] == nil && examples[key] == nil && isNext {
+				missed, examples[key] = append(missed, key), e
+			}
+		}
+	}
+	var list []departure
+	for _, key := range missed {
+		list = append(list, departure{example: examples[key], agree: taken[key], of: len(siblings)})
+	}
+	for _, key := range order {
+		// Without siblings, a response that has the value again may be that to any poll.
+		if e := own[key][0]; len(own[key]) > 1 && (len(siblings) > 0 || e.IsMessage() && e.Request == nil) {
+			list = append(list, departure{repeats: own[key], agree: once[key], of: len(siblings)})
+		}
+	}
+	if len(list) == 0 {
+		return best, false
+	}
+	best = slices.MaxFunc(list, func(a, b departure) int { return a.agree - b.agree })
+	const leastShare = 4
+	return best, leastShare*best.agree >= best.of
+}
+
+// staleRead says whether the host that has returned one value of an oracle had seen the other, newer one.
+func (s *scene) staleRead(trails []*trail) (report.Fact, bool) {
+	if len(trails) != 2 || trails[0].mention == nil || len(trails[0].carriers) == 0 {
+		return report.Fact{}, false
+	}
+	newer, stale := trails[0], trails[1]
+	read := lastOf(filter(stale.carriers, func(e *event.Event) bool { return e.IsMessage() && e.At <= stale.mention.To }))
+	if read == nil || stale.mention.From >= newer.mention.From || read.At < newer.carriers[0].At {
+		return report.Fact{}, false
+	}
+	f := report.Fact{Subject: report.ValueWay, Linked: true, Events: []*event.Event{read}}
+	f.Text = fmt.Sprintf("%s %s at %s.", text.Shorten(stale.text, 60), went(read), text.Seconds(read.At))
+	value := text.Shorten(newer.text, 60)
+	seen := firstOf(filter(newer.carriers, func(e *event.Event) bool { return holderOf(e) == read.Host && !e.Dropped() }))
+	if seen == nil || max(seen.At, seen.End) > read.At && seen.IsMessage() {
+		f.Text += fmt.Sprintf(" By then, the newer %s was not seen to reach %s.", value, read.Host)
+	} else {
+		f.Text += fmt.Sprintf(" %s already had the newer %s, which %s at %s.", read.Host, value, went(seen), text.Seconds(seen.At))
+	}
+	s.addWay(&f, newer)
+	return f, true
+}
