@@ -1,0 +1,311 @@
+//go:build dst
+
+package diagnosis
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/oracle"
+)
+
+// The scenarios of this file are explained by one run.
+
+func call(ctx context.Context, url, body string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	response, err := http.DefaultClient.Do(must(http.NewRequestWithContext(ctx, "POST", url, strings.NewReader(body))))
+	if err != nil {
+		return "", err
+	}
+	reply, err := io.ReadAll(response.Body)
+	return string(reply), errors.Join(err, response.Body.Close())
+}
+
+func send(url, body string) error {
+	_, err := call(context.Background(), url, body)
+	return err
+}
+
+func handler(handle func(r *http.Request, body string) string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		must(io.WriteString(w, handle(r, string(must(io.ReadAll(r.Body))))))
+	}
+}
+
+func server(handle func(r *http.Request, body string) string) func() error {
+	return func() error { return http.ListenAndServe(":80", handler(handle)) }
+}
+
+func untilItResponds(w *dst.World) {
+	w.Host("client").Do(func() {
+		w.Eventually("api responds", 10*time.Second, func() error { return send("http://api/", "") })
+	})
+}
+
+// leakSender leaves a goroutine that has nothing to do with any failure.
+func leakSender() { make(chan int) <- 1 } // @bystander
+
+// heldBehindChannel has a sweeper that needs a lock whose holder sends to it. Earlier senders need it too.
+func heldBehindChannel(w *dst.World) {
+	var mu sync.Mutex
+	sweep := make(chan int)
+	signal := func() {
+		mu.Lock() // @takesLock
+		defer mu.Unlock()
+		sweep <- 1 // @signalsSweeper
+	}
+	w.Host("api", func() error {
+		go leakSender()
+		go func() {
+			for range sweep {
+				time.Sleep(time.Second)
+				mu.Lock() // @sweeperLocks
+				fmt.Println("swept")
+				mu.Unlock()
+			}
+		}()
+		go func() {
+			signal()
+			time.Sleep(time.Second / 2)
+			signal()
+		}()
+		go func() {
+			time.Sleep(time.Second / 4)
+			signal()
+		}()
+		return server(func(*http.Request, string) string { signal(); return "" })()
+	}).WaitTCP(80)
+	time.Sleep(5 * time.Second)
+	untilItResponds(w)
+}
+
+// stuckLoop has handlers that give up with their clients, so that none is left at the failure.
+func stuckLoop(w *dst.World) {
+	w.Host("api", func() error {
+		requests := make(chan chan string, 100)
+		go func() {
+			for range requests {
+				new(sync.Cond{L: locked()}).Wait() // @loopWaits
+			}
+		}()
+		return server(func(r *http.Request, _ string) string {
+			reply := make(chan string)
+			requests <- reply
+			select {
+			case s := <-reply:
+				return s
+			case <-r.Context().Done():
+				return ""
+			}
+		})()
+	}).WaitTCP(80)
+	untilItResponds(w)
+}
+
+func locked() *sync.Mutex {
+	mu := new(sync.Mutex)
+	mu.Lock()
+	return mu
+}
+
+// relayed passes an ID for each of ten requests from shop to billing, over TLS and behind some padding. The
+// queue passes the fourth one on so many times.
+func relayed(times int, spell func(id int) string) func(*dst.World) {
+	return func(w *dst.World) {
+		effects := oracle.NewEffects[int](oracle.ExactlyOnce)
+		ids := map[string]int{}
+		w.Host("billing", server(func(_ *http.Request, body string) string {
+			effects.Observe(ids[body])
+			return ""
+		})).WaitTCP(80)
+		w.HTTPS("queue", handler(func(_ *http.Request, body string) string {
+			body = strings.TrimLeft(body, "x")
+			n := 1
+			if ids[body] == 4 {
+				n = times
+			}
+			for range n {
+				check(send("http://billing/charge", body))
+			}
+			return ""
+		})).WaitTCP(443)
+		w.Host("shop").Do(func() {
+			for id := 1; id <= 10; id++ {
+				body := spell(id)
+				ids[body] = id
+				padding := strings.Repeat("x", 10_000*(len(body)/20))
+				check(effects.Request(id, func() error { return send("https://queue/enqueue", padding+body) }))
+			}
+		})
+		if err := effects.Check(); err != nil {
+			for body, id := range ids {
+				if id == 4 && len(body) > 20 {
+					w.Fatalf("%s is not billed", strings.TrimPrefix(body, "&id="))
+				}
+			}
+			w.Failf("%v", err)
+		}
+	}
+}
+
+// staleCache has a replica that stores each value, and returns the first one. With lags, it gets only that.
+func staleCache(lags bool) func(*dst.World) {
+	return func(w *dst.World) {
+		first := ""
+		w.Host("replica", server(func(_ *http.Request, body string) string {
+			if first == "" {
+				first = body
+			}
+			if body != "" {
+				return ""
+			}
+			return first
+		})).WaitTCP(80)
+		w.Host("primary", server(func(_ *http.Request, body string) string {
+			if first == "" || !lags {
+				check(send("http://replica/copy", body))
+			}
+			return ""
+		})).WaitTCP(80)
+		model := oracle.NewRegister("")
+		w.Host("client").Do(func() {
+			for _, value := range []string{"value-1", "value-2"} {
+				check(model.Write(value, func() error { return send("http://primary/put", value) }))
+			}
+			must(model.Read(func() (string, error) { return call(context.Background(), "http://replica/get", "") }))
+		})
+		if err := model.Check(); err != nil {
+			w.Failf("%v", err)
+		}
+	}
+}
+
+// tornFile has a server that cannot start after a power loss. It reads a harmless lost file, and then either
+// a file that it needs, or the response of a dependency.
+func tornFile(endsOverFile bool) func(*dst.World) {
+	return func(w *dst.World) {
+		boots := 0
+		w.Host("db", server(func(*http.Request, string) string { return "no" })).WaitTCP(80)
+		api := w.Host("api", func() error {
+			if boots++; boots == 1 {
+				check(os.WriteFile("/state", []byte("1"), 0o600)) // @writesState
+				return server(func(*http.Request, string) string { return "" })()
+			}
+			state, _ := os.ReadFile("/state")
+			if string(state) == "1" {
+				select {}
+			}
+			if endsOverFile {
+				_, err := strconv.Atoi(string(state))
+				return err
+			}
+			return errors.New("refused: " + must(call(context.Background(), "http://db/", "")))
+		}).WaitTCP(80)
+		api.PowerLoss()
+		api.Restart()
+		time.Sleep(time.Second)
+	}
+}
+
+func init() {
+	seen := func(name string, s scenario) {
+		s.budget = "0"
+		add(name, s)
+	}
+	seen("held-behind-channel", scenario{body: heldBehindChannel, want: []string{
+		"api is stuck: …(@signalsSweeper) and …(@sweeperLocks) wait for each other",
+		`no response to "POST /" has come from api`, "took that lock at @takesLock", "possibly unrelated: api …@bystander",
+	}})
+	seen("stuck-loop", scenario{body: stuckLoop, want: []string{"\n        api has been blocked on sync.Cond.Wait …@loopWaits"}})
+	seen("bystander", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", func() error {
+				go leakSender()
+				return server(func(*http.Request, string) string { return "" })()
+			})
+			w.Eventually("the sum is right", time.Minute, func() error { return errors.New("it is 3") })
+		},
+		want: []string{"it is 3\n        possibly unrelated: api …@bystander"},
+	})
+	seen("closed-port", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", func() error {
+				check(must(net.Listen("tcp", ":80")).Close())
+				<-make(chan int) // @neverServes
+				return nil
+			})
+			time.Sleep(time.Second)
+			untilItResponds(w)
+		},
+		want: []string{"\n        api has run since …, but does not listen on port 80", "@neverServes"},
+	})
+	seen("left-down", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", server(func(*http.Request, string) string { return "" })).WaitTCP(80).Crash()
+			w.Host("spare", server(func(*http.Request, string) string { return "" })).WaitTCP(80).Crash()
+			untilItResponds(w)
+		},
+		want: []string{"\n        api is not running: its last process ended at … (crashed)", "possibly unrelated: spare is not running"},
+	})
+	numbered := func(id int) string { return fmt.Sprint("order-", id) }
+	const missedBilling = `In 9 of 9 cases, another value then went from queue to billing in "POST /charge"; this one was not seen to.`
+	seen("lost-number", scenario{body: relayed(0, numbered), want: []string{`order-4 went from shop to queue in "POST /enqueue"`, missedBilling}})
+	seen("lost-random-id", scenario{body: relayed(0, func(int) string { return "&id=" + rand.Text() }), want: []string{missedBilling}})
+	seen("repeated-id", scenario{
+		body: relayed(2, numbered),
+		want: []string{`order-4 went from queue to billing in "POST /charge" twice; 9 of 9 other values did so once`},
+	})
+	seen("encoded-id", scenario{
+		body: relayed(0, func(id int) string { return strings.Repeat("o", id) }),
+		want: []string{"4 could not be followed"}, not: []string{"went from"},
+	})
+	seen("stale-cache", scenario{body: staleCache(false), want: []string{"value-1 went from replica to client", "replica already had the newer value-2"}})
+	seen("stale-replica", scenario{body: staleCache(true), want: []string{"the newer value-2 was not seen to reach replica"}})
+	seen("fatal-file", scenario{body: tornFile(true), want: []string{"\n        api ended after …state…; a power loss had …@writesState"}})
+	seen("harmless-file", scenario{body: tornFile(false), want: []string{"possibly unrelated: At …, a power loss on api"}, not: []string{"api ended after"}})
+
+	child.Tests["worth"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			effects := oracle.NewEffects[int](oracle.ExactlyOnce)
+			op := dst.Op{Name: "add", Do: func(_ context.Context, c dst.Call) error {
+				if c.ID == 1 {
+					return errors.New("busy")
+				}
+				return effects.Request(c.ID, func() error { effects.Observe(c.ID); return nil })
+			}}
+			w.Host("spare").Crash()
+			w.Host("client").Clients(dst.Workload{Clients: 1, Interval: time.Second, Until: 4 * time.Second}, op).Wait()
+			check(effects.Check())
+		}, dst.Seeds(3))
+	}
+}
+
+func TestPassSaysItsWorth(t *testing.T) {
+	const want = "3 seeds passed: 3 faults took effect, 9 of 12 operations succeeded, oracles compared 9 operations\n"
+	for _, flag := range []string{"-dst.workers=0", "-dst.workers=2", "-test.v"} {
+		if out := child.Run(t, "worth", flag).Passes(t).Out; strings.Count(out, "passed") != 1 || !strings.Contains(out, want) {
+			t.Errorf("with %s, got\n%s\nwant one line with %s", flag, out, want)
+		}
+	}
+}
+
+func TestFailureIsPrintedOnce(t *testing.T) {
+	out := child.RunIn(t, t.TempDir(), "repeated-id", nil, "-dst.seeds=5", "-dst.shrink=1m").Has(t).Out
+	if n := strings.Count(out, ": 4 is present 2 times"); n != 1 {
+		t.Errorf("the failure is printed %d times:\n%s", n, out)
+	}
+}
