@@ -99,6 +99,6 @@ func (q *inquiry) inputPlaces() []string {
 }
 
 // operationOf returns the operation that a goroutine runs, or nil.
-func (q *inquiry) operationOf(goroutine uint32) *event.Event {
-	return firstOf(filter(q.run.Operations, func(op *event.Event) bool { return op.Go == goroutine && goroutine != 0 }))
+func (s *scene) operationOf(goroutine uint32) *event.Event {
+	return firstOf(filter(s.run.Operations, func(op *event.Event) bool { return op.Go == goroutine && goroutine != 0 }))
 }

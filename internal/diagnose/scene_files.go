@@ -19,12 +19,13 @@ func (s *scene) fatalFile(exit *event.Event) (report.Fact, bool) {
 	events := life(s.run, exit)
 	own := filter(events, func(e *event.Event) bool { return e.Host == exit.Host })
 	words := event.Words(exit.Text + " " + errlog.Reason(outputOf(own)))
+	isData := s.dataOf(exit.Host)
 	named := lastOf(filter(own, func(e *event.Event) bool { return isFileInput(e) && slices.Contains(words, path.Base(e.File)) }))
 	input := lastOf(filter(events, func(e *event.Event) bool {
 		if e.To == exit.Host { // it may have ended over a message, or a refusal
 			return e.Kind == event.Packet && e.Fate == event.Delivered && e.End <= exit.At
 		}
-		return e.Host == exit.Host && isFileInput(e) && e.Go == exit.Go && exit.At-e.At < longWait
+		return e.Host == exit.Host && isFileInput(e) && isData(e) && e.Go == exit.Go && exit.At-e.At < longWait
 	}))
 	for _, reader := range []*event.Event{named, input} {
 		if reader == nil || reader.File == "" {
@@ -37,6 +38,18 @@ func (s *scene) fatalFile(exit *event.Event) (report.Fact, bool) {
 		}
 	}
 	return report.Fact{}, false
+}
+
+// dataOf returns a test for the operations in the directories that a host has changed. Others are mostly those of
+// the standard library, as when a logger looks for the time zone.
+func (s *scene) dataOf(host string) func(*event.Event) bool {
+	changed := map[string]bool{}
+	for _, e := range s.past {
+		if e.Host == host && e.Mutates() {
+			changed[path.Dir(e.File)] = true
+		}
+	}
+	return func(e *event.Event) bool { return e.File != "" && (changed[e.File] || changed[path.Dir(e.File)]) }
 }
 
 // isFileInput reports whether a process has learned something from a file operation.

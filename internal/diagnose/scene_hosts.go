@@ -138,7 +138,8 @@ func (s *scene) addEnding(f *report.Fact, exit *event.Event) {
 	if reason := errlog.Reason(outputOf(events)); reason != "" && exit.Host != s.failure.Host {
 		f.Details = append(f.Details, "its last output: "+text.Shorten(reason, 200))
 	}
-	if op := lastOf(filter(events, func(e *event.Event) bool { return e.File != "" && e.Go == exit.Go })); op != nil && exit.At-op.At < longWait {
+	op := lastOf(filter(filter(events, s.dataOf(exit.Host)), func(e *event.Event) bool { return e.Go == exit.Go }))
+	if op != nil && exit.At-op.At < longWait {
 		f.Details = append(f.Details, "its last file operation: "+withOutcome(doing(op), op))
 	}
 	earlier := filter(s.past, func(e *event.Event) bool { return e.Kind == event.Exit && e.Host == exit.Host && e.At <= events[0].At })

@@ -136,7 +136,7 @@ func (s *scene) deadlockedLine() string {
 
 // describe words a chain.
 func (m standstill) describe(c chain, linked bool) report.Fact {
-	f := report.Fact{Subject: report.StuckGoroutines, Linked: linked, Text: c.summary()}
+	f := report.Fact{Subject: report.StuckGoroutines, Linked: linked, Text: m.summary(c)}
 	for i, l := range c.links {
 		if len(c.links) > 1 {
 			f.Details = append(f.Details, m.describeLink(l, c.links[max(i-1, 0)]))
@@ -165,7 +165,8 @@ func (m standstill) describe(c chain, linked bool) report.Fact {
 func (m standstill) neighbors(c chain) string {
 	const most = 4
 	end := c.links[len(c.links)-1]
-	if c.cycle != nil || end.holder != nil || end.request != nil || end.Blocked.Socket != nil || len(end.Stack) == 0 {
+	awaitsSignal := end.Blocked.Receiving() || end.Left > 0
+	if !awaitsSignal || c.cycle != nil || end.request != nil || len(end.Stack) == 0 {
 		return ""
 	}
 	var places []string
@@ -190,7 +191,7 @@ func (m standstill) neighbors(c chain) string {
 }
 
 // summary says how a chain ends. A wait for a lock or a receiver says more than those which may follow it.
-func (c chain) summary() string {
+func (s *scene) summary(c chain) string {
 	i := len(c.links) - 1
 	isOdd := func(l link) bool { return l.Blocked.Sending() || l.tie == holds }
 	for j, l := range c.links {
@@ -211,19 +212,24 @@ func (c chain) summary() string {
 		}
 		return fmt.Sprintf("%s is stuck: %s wait for each other.", host, text.List(places))
 	case end.holder != nil:
-		return fmt.Sprintf("%s is stuck%s: it needs the lock that was taken at %s%s.", host, in(end.Stack), end.holder.Place(), fateOf(end.holder))
+		return fmt.Sprintf("%s is stuck%s: it needs the lock that was taken at %s%s.", host, in(end.Stack), end.holder.Place(), s.holderFate(end.holder))
 	case end.tie == holds:
 		return fmt.Sprintf("%s holds a lock that it took at %s, and %s.", host, c.links[i-1].holder.Place(), end.state(in(end.Stack)))
 	}
 	return fmt.Sprintf("%s %s.", host, end.state(in(end.Stack)))
 }
 
-func fateOf(holder *event.User) string {
+// holderFate says what is known about the holder of a lock that is not blocked.
+func (s *scene) holderFate(holder *event.User) string {
+	who := "a goroutine that"
+	if op := s.operationOf(holder.Go); op != nil {
+		who = fmt.Sprintf("the operation %q, whose goroutine", op.Text)
+	}
 	switch {
 	case holder.Killed:
-		return ", by a goroutine that was killed with its process"
+		return ", by " + who + " was killed with its process"
 	case holder.Ended:
-		return ", by a goroutine that has exited"
+		return ", by " + who + " has exited"
 	}
 	return ""
 }

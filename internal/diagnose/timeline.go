@@ -29,7 +29,7 @@ func (q *inquiry) completeTimeline(a *report.Account) {
 	for _, e := range slices.Backward(last(filter(past, q.hasValue), maxRelated)) {
 		add(e)
 	}
-	if q.faultFree() && len(progress) == 0 {
+	if q.faultFree() && len(progress) == 0 && a.Best() == "" {
 		for _, e := range q.lastActions() {
 			add(e)
 		}

@@ -149,9 +149,10 @@ func (ws *waits) watch(a event.Attempt) {
 	const margin = 20 * time.Millisecond // for an error to travel back
 	w, done := ws.w, false
 	w.sw.BeforeJump(func(to int64) {
-		if !done && time.Duration(to-sched.Epoch) >= a.Ended-margin {
+		until := time.Duration(to - sched.Epoch)
+		if !done && until >= a.Ended-margin {
 			done = true
-			w.recorder.Attempting(ws.awaited(a.Goroutine), ws.tasks())
+			w.recorder.Attempting(ws.awaited(a.Goroutine), ws.tasks(), min(until, a.Ended))
 		}
 	})
 }

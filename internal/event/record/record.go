@@ -200,7 +200,7 @@ func (r *Recorder) Failing(waits []sched.Wait, isTask map[uint32]bool, open []ev
 	r.Run.Closed = slices.DeleteFunc(slices.Clone(r.Run.Listeners), func(l event.Listener) bool {
 		return slices.ContainsFunc(open, func(o event.Listener) bool { return o.Host == l.Host && o.Addr.Port() == l.Addr.Port() })
 	})
-	r.Run.Events = append(r.Run.Events, r.waitEvents(waits, isTask)...)
+	r.Run.Events = append(r.Run.Events, r.waitEvents(waits, isTask, r.world.Elapsed())...)
 	for _, c := range r.silenced {
 		if rule, client, server := c.Breaker(); client || server {
 			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
@@ -208,13 +208,14 @@ func (r *Recorder) Failing(waits []sched.Wait, isTask map[uint32]bool, open []ev
 	}
 }
 
-// Attempting records the blocked goroutines while one of them makes the attempt that will fail.
-func (r *Recorder) Attempting(goroutine uint32, isTask map[uint32]bool) {
+// Attempting records the blocked goroutines while one of them makes the attempt that will fail. They stay
+// blocked until some time.
+func (r *Recorder) Attempting(goroutine uint32, isTask map[uint32]bool, until time.Duration) {
 	r.Run.Attempter = goroutine
-	r.Run.Attempt = r.waitEvents(r.world.Blocked(), isTask)
+	r.Run.Attempt = r.waitEvents(r.world.Blocked(), isTask, until)
 }
 
-func (r *Recorder) waitEvents(waits []sched.Wait, isTask map[uint32]bool) (list []*event.Event) {
+func (r *Recorder) waitEvents(waits []sched.Wait, isTask map[uint32]bool, at time.Duration) (list []*event.Event) {
 	parents, inlets := r.world.Parents(), map[uint32][]event.Inlet{}
 	for from, reader := range r.readers { //dst:ignore mapiter the lists serve as sets
 		inlets[reader] = append(inlets[reader], from.Inlet)
@@ -228,11 +229,14 @@ func (r *Recorder) waitEvents(waits []sched.Wait, isTask map[uint32]bool) (list 
 		g.Inlets = inlets[w.Number]
 		g.Rhythm = r.rhythms.places[placeOf(w)]
 		e := &event.Event{
-			Kind: event.Wait, At: r.world.Elapsed(), Go: w.Number, Host: w.Process, Text: w.State, Left: w.Left,
+			Kind: event.Wait, At: at, Go: w.Number, Host: w.Process, Text: w.State, Left: w.Left,
 			Line: event.Innermost(g.Stack).String(), Stack: g.Stack, Blocked: g,
 		}
 		for _, u := range w.For {
 			locked := event.FrameOf(u.Locked)
+			if !locked.InProgram() { // as behind a method value
+				locked = event.Frame{}
+			}
 			e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: locked.String(), Locked: locked, Ended: u.Ended, Killed: u.Killed})
 		}
 		list = append(list, e)

@@ -95,7 +95,7 @@ func init() {
 		h.Restart()
 		time.Sleep(50 * time.Millisecond)
 	}})
-	add("an irrelevant crash", scenario{not: []string{"because", "crashed"}, want: []string{"It fails without any random fault."}, body: func(w *dst.World) {
+	add("an irrelevant crash", scenario{not: []string{"because"}, want: []string{"possibly unrelated: a is not running", "It fails without any random fault."}, body: func(w *dst.World) {
 		h := w.Host("a", twoFiles(pause))
 		time.Sleep(5 * time.Millisecond)
 		h.Crash()
@@ -165,7 +165,7 @@ func init() {
 			}
 		})
 	}})
-	add("exit", scenario{want: []string{"It fails after server exited with status 1 (@fatal); last output: …open config.yml: no such file"}, body: func(w *dst.World) {
+	add("exit", scenario{want: []string{"server is not running: … (exited with status 1)", "it exited in … (@fatal)", "its last output: open config.yml: no such file"}, body: func(w *dst.World) {
 		h := w.Host("server", func() error {
 			_ = exec.Command("/sbin/ip", "route").Run() // harmless, although it is not simulated
 			_, err := os.ReadFile("config.yml")

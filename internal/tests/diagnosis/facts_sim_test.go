@@ -255,7 +255,7 @@ func init() {
 			}
 		})
 	}})
-	add("operation keeps a lock", scenario{want: []string{`which ran the operation "leak", acquired the lock`}, body: func(w *dst.World) {
+	add("operation keeps a lock", scenario{want: []string{`by the operation "leak", whose goroutine has exited`}, body: func(w *dst.World) {
 		var mu sync.Mutex
 		var once sync.Once
 		app := w.Host("app")

@@ -58,10 +58,10 @@ func abandonedRequest(w *dst.World) {
 }
 
 func init() {
-	add("abandoned-request", scenario{body: abandonedRequest, want: []string{"It fails while goroutine … of api …@abandoned"}})
+	add("abandoned-request", scenario{body: abandonedRequest, want: []string{"\n        api has been blocked …@abandoned"}})
 	add("stuck-behind-handler", scenario{
 		body: stuckBehindHandler,
-		want: []string{"It fails while goroutine … of api is blocked on chan send in … (@stuckSend)", "waiting for it: …@clientGet"},
+		want: []string{"\n        api has been blocked on chan send … (@stuckSend)", "@clientGet", `no response to "GET /" has come from api`},
 	})
 	add("wrong-answer", scenario{
 		body: func(w *dst.World) {
@@ -70,7 +70,7 @@ func init() {
 			time.Sleep(time.Minute)
 			w.Failf("the sum is 3, want 4")
 		},
-		not: []string{"is blocked"},
+		not: []string{"blocked"},
 	})
 }
 

@@ -76,14 +76,13 @@ func TestTimelineShowsMessageOfLogLine(t *testing.T) {
 func TestPanicsThroughLoggerAreDistinct(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "logged panics", nil, "-dst.shrink=0")
 	r.Has(t, "diagnosis.appendEntry  ", "diagnosis.applyEntry  ", "panicked: the term went back\n").HasNot(t, "logger.Panicf", "logger.emit")
-	_, table, _ := strings.Cut(r.Out, "seeds  minimized")
-	if strings.Count(table, "is out of order") != 2 {
-		t.Errorf("want a row for each caller of the logger, got%s", table)
+	if strings.Count(r.Out, "is out of order\n") != 2 {
+		t.Errorf("want a report for each caller of the logger, got\n%s", r.Out)
 	}
 }
 
 func TestExitShowsFatalLine(t *testing.T) {
 	child.RunIn(t, t.TempDir(), "logged exit", nil, "-dst.shrink=1m").
-		Has(t, `(exit status 1); last output: "FATAL cannot open the store"`, "last output: FATAL cannot open the store").
+		Has(t, `(exit status 1); last output: "FATAL cannot open the store"`).
 		HasNot(t, "output: \t/go/proc.go", "server  \t/go/proc.go")
 }

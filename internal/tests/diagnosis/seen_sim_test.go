@@ -99,7 +99,7 @@ func stuckLoop(w *dst.World) {
 		requests := make(chan chan string, 100)
 		go func() {
 			for range requests {
-				new(sync.Cond{L: locked()}).Wait() // @loopWaits
+				new(sync.Cond{L: locked()}).Wait() // @neverReplies
 			}
 		}()
 		return server(func(r *http.Request, _ string) string {
@@ -230,7 +230,7 @@ func init() {
 		"api is stuck: …(@signalsSweeper) and …(@sweeperLocks) wait for each other",
 		`no response to "POST /" has come from api`, "took that lock at @takesLock", "possibly unrelated: api …@bystander",
 	}})
-	seen("stuck-loop", scenario{body: stuckLoop, want: []string{"\n        api has been blocked on sync.Cond.Wait …@loopWaits"}})
+	seen("stuck-loop", scenario{body: stuckLoop, want: []string{"\n        api has been blocked on sync.Cond.Wait …@neverReplies"}})
 	seen("bystander", scenario{
 		body: func(w *dst.World) {
 			w.Host("api", func() error {
@@ -287,7 +287,7 @@ func init() {
 				}
 				return effects.Request(c.ID, func() error { effects.Observe(c.ID); return nil })
 			}}
-			w.Host("spare").Crash()
+			w.Host("spare", server(nil)).WaitTCP(80).Crash()
 			w.Host("client").Clients(dst.Workload{Clients: 1, Interval: time.Second, Until: 4 * time.Second}, op).Wait()
 			check(effects.Check())
 		}, dst.Seeds(3))
@@ -305,7 +305,7 @@ func TestPassSaysItsWorth(t *testing.T) {
 
 func TestFailureIsPrintedOnce(t *testing.T) {
 	out := child.RunIn(t, t.TempDir(), "repeated-id", nil, "-dst.seeds=5", "-dst.shrink=1m").Has(t).Out
-	if n := strings.Count(out, ": 4 is present 2 times"); n != 1 {
+	if n := strings.Count(out, ": 4 is present 2 times\n"); n != 1 {
 		t.Errorf("the failure is printed %d times:\n%s", n, out)
 	}
 }
