@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -14,17 +15,23 @@ import (
 
 // hostFacts returns the hosts that are down or do not listen, and the files over which processes have ended.
 func (s *scene) hostFacts() (list []report.Fact) {
-	for _, host := range s.run.Hosts {
+	hosts := slices.SortedStableFunc(slices.Values(s.run.Hosts), func(a, b string) int {
+		return unless(a == s.failure.Host) - unless(b == s.failure.Host)
+	})
+	for _, host := range hosts {
 		changes := s.changesOf(host)
 		exit := lastOf(filter(changes, isExit))
 		f, isNews := s.stateOf(host, changes)
 		isFailure := s.failure.Host == host && s.failure.EndsProcess()
 		if exit != nil && endedItself(exit) && (isNews || isFailure) {
-			s.addEnding(&f, exit)
-			if file, ok := s.fatalFile(exit); ok {
+			file, ok := s.fatalFile(exit)
+			if ok {
 				file.Linked = f.Linked || isFailure
 				list = append(list, file)
+			} else {
+				f.Details = s.lastActs(exit)
 			}
+			s.addEnding(&f, exit)
 		}
 		if isNews {
 			list = append(list, f)
@@ -37,8 +44,9 @@ func (s *scene) hostFacts() (list []report.Fact) {
 func (s *scene) changesOf(host string) []*event.Event {
 	all := filter(s.run.Events, func(e *event.Event) bool { return e.Host == host && (e.Kind == event.Boot || isExit(e)) })
 	n := len(filter(all, func(e *event.Event) bool { return e.At <= s.failure.At }))
-	if s.failure.Host == host && s.failure.EndsProcess() {
-		n = slices.IndexFunc(all, func(e *event.Event) bool { return isExit(e) && e.At >= s.failure.At }) + 1
+	isPanicking := s.failure.Host == host && s.failure.Kind == event.Panic && s.failure.EndsProcess()
+	if isPanicking && n < len(all) && all[n].Fate == event.Panicked {
+		n++
 	}
 	return all[:n]
 }
@@ -69,7 +77,7 @@ func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool)
 		f.Text = fmt.Sprintf("%s is not running: its last process %s.", host, s.ending(exit))
 	case len(closed) > 0:
 		f.Text = fmt.Sprintf("%s has run since %s, but does not listen on port %s.", host, text.Seconds(latest.At), text.List(closed))
-	case exit != nil && hasFailed(exit) && s.failure.At-exit.At < max(s.failure.Waited, longWait):
+	case exit != nil && hasFailed(exit) && s.failure.At-latest.At < max(s.failure.Waited, longWait):
 		f.Text = fmt.Sprintf("%s has been restarted: its previous process %s.", host, s.ending(exit))
 	default:
 		return f, false
@@ -129,22 +137,36 @@ func (s *scene) wasMissed(host string) bool {
 	})
 }
 
-// addEnding adds to a fact what a process did before it ended by itself, and how the one before it had ended.
+// lastActs says where a process has ended by itself, and which file it had just used.
+func (s *scene) lastActs(exit *event.Event) (lines []string) {
+	if exit.Fate != event.Panicked && len(exit.Stack) > 0 {
+		lines = append(lines, "it exited in "+report.CallChain(exit.Stack, frames))
+	}
+	own := filter(life(s.run, exit), func(e *event.Event) bool { return e.Go == exit.Go && exit.At-e.At < longWait })
+	if op := lastOf(filter(own, s.dataOf(exit.Host))); op != nil {
+		lines = append(lines, "its last file operation: "+withOutcome(doing(op), op))
+	}
+	return lines
+}
+
+// addEnding adds to a fact the last words of a process, and how the last one before it ended that has not
+// failed too.
 func (s *scene) addEnding(f *report.Fact, exit *event.Event) {
 	events := filter(life(s.run, exit), func(e *event.Event) bool { return e.Host == exit.Host })
-	if exit.Fate != event.Panicked && len(exit.Stack) > 0 {
-		f.Details = append(f.Details, "it exited in "+report.CallChain(exit.Stack, frames))
-	}
-	if reason := errlog.Reason(outputOf(events)); reason != "" && exit.Host != s.failure.Host {
+	reason := errlog.Reason(outputOf(events))
+	if reason != "" && exit.Host != s.failure.Host && !strings.Contains(s.failure.Message, reason) {
 		f.Details = append(f.Details, "its last output: "+text.Shorten(reason, 200))
 	}
-	op := lastOf(filter(filter(events, s.dataOf(exit.Host)), func(e *event.Event) bool { return e.Go == exit.Go }))
-	if op != nil && exit.At-op.At < longWait {
-		f.Details = append(f.Details, "its last file operation: "+withOutcome(doing(op), op))
-	}
-	earlier := filter(s.past, func(e *event.Event) bool { return e.Kind == event.Exit && e.Host == exit.Host && e.At <= events[0].At })
-	if previous := lastOf(earlier); previous != nil && previous != exit {
-		f.Details = append(f.Details, "the process before it "+s.ending(previous))
+	earlier := filter(s.past, func(e *event.Event) bool {
+		return isExit(e) && e.Host == exit.Host && e.At <= events[0].At && e != exit
+	})
+	sound := lastOf(filter(earlier, func(e *event.Event) bool { return !hasFailed(e) }))
+	switch n := len(earlier) - 1 - slices.Index(earlier, sound); {
+	case sound == nil:
+	case n == 0:
+		f.Details = append(f.Details, "the process before it "+s.ending(sound))
+	default:
+		f.Details = append(f.Details, fmt.Sprintf("it has failed %d times since a process %s", n+1, s.ending(sound)))
 	}
 	f.Stacks = addStacks(nil, []*event.Event{exit})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -31,8 +32,7 @@ func (s *scene) stuckFacts() (list []report.Fact) {
 		shown = append(shown, c.links...)
 	}
 	if m, start := s.failingCall(); start != nil {
-		// The message of a leak says where its goroutine is.
-		if c := m.follow(start); s.failure.Kind != event.Leak || len(c.links) > 1 || c.links[0].holder != nil {
+		if c := m.follow(start); s.saysMore(c) {
 			add(m, c, true)
 		}
 	}
@@ -54,6 +54,15 @@ func (s *scene) stuckFacts() (list []report.Fact) {
 		}
 	}
 	return list
+}
+
+// saysMore reports whether the chain of the failing call adds to the failure. Where that is a leak, or a check that
+// has polled in vain, it must lead somewhere.
+func (s *scene) saysMore(c chain) bool {
+	call := c.links[0]
+	leadsOn := len(c.links) > 1 || call.holder != nil || call.request != nil
+	hasPolled := s.failure.Kind == event.TimedOut && s.failure.Goroutine == 0 && !cause.ShowsOutage(&s.failure)
+	return leadsOn || s.failure.Kind != event.Leak && !hasPolled
 }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -107,76 +106,47 @@ func (s *scene) mayCarry(e *event.Event) bool {
 func (s *scene) carriersOf(value string) []*event.Event {
 	binary, err := hex.DecodeString(strings.ReplaceAll(value, "-", ""))
 	isUUID := err == nil && len(binary) == 16
+	isShortNumber := isNumber(value) && len(value) < shortValue // headers are full of those
 	return filter(s.past, func(e *event.Event) bool {
 		if !s.mayCarry(e) {
 			return false
 		}
 		inExcerpt := func(s string) bool { return strings.Contains(s, value) && slices.Contains(event.Words(s), value) }
-		inPayload := len(value) >= shortValue && indexOf(e.Payload, value) >= 0
+		inPayload := !isShortNumber && indexOf(e.Payload, value) >= 0
 		return inPayload || inExcerpt(e.Text) || inExcerpt(e.Body) || isUUID && bytes.Contains(e.Payload, binary)
 	})
 }
 
-// indexOf returns where a value stands in some data, or -1. A digit beside it makes it another value, unless
-// its length precedes it.
+// indexOf returns where a value stands in some data, or -1.
 func indexOf(data []byte, value string) int {
-	isDigit := func(i int) bool { return 0 <= i && i < len(data) && '0' <= data[i] && data[i] <= '9' }
 	for start := 0; ; start++ {
 		i := bytes.Index(data[start:], []byte(value))
 		if i < 0 {
 			return -1
 		}
 		start += i
-		end := start + len(value)
-		const packedString = 0xa0 // MessagePack adds the length to this
-		counted := start > 0 && int(data[start-1]&^packedString) == len(value)
-		continues := isDigit(start-1) && isDigit(start) || isDigit(end-1) && isDigit(end)
-		if !continues || counted || len(value) >= 2*longValue {
+		if standsAlone(data, start, start+len(value)) {
 			return start
 		}
 	}
 }
 
-// numbered matches a value such as "order-17" or "c2-5", and captures what precedes its first number.
-var numbered = regexp.MustCompile(`^(\D+)\d+(?:\D\d+)*$`)
-
-// patternOf returns an expression whose first group matches the values that are like one, given a text that has it.
-func patternOf(value, context string) *regexp.Regexp {
-	digits := regexp.MustCompile(`\d+`)
-	if numbered.MatchString(value) {
-		return regexp.MustCompile("(" + digits.ReplaceAllLiteralString(regexp.QuoteMeta(value), `\d+`) + ")")
+// standsAlone reports whether some bytes are a value of their own. The shorter they are, the more it takes.
+func standsAlone(data []byte, start, end int) bool {
+	const packedString = 0xa0 // MessagePack adds the length to this
+	const shortest = 3
+	has := func(class func(rune) bool, i int) bool { return 0 <= i && i < len(data) && class(rune(data[i])) }
+	inWord := func(c rune) bool { return c < unicode.MaxASCII && (unicode.IsDigit(c) || unicode.IsLetter(c)) }
+	switch n := end - start; {
+	case n >= 2*longValue:
+		return true
+	case n > 1 && start > 0 && int(data[start-1]&^packedString) == n:
+		return true
+	case n < shortValue:
+		return n >= shortest && !has(inWord, start-1) && !has(inWord, end)
 	}
-	const label = 3 // bytes before the value, as in "id="
-	before, _, _ := strings.Cut(context, value)
-	before = strings.ToValidUTF8(before[max(0, len(before)-label):], "")
-	form := regexp.MustCompile(`[0-9A-Za-z]`).ReplaceAllLiteralString(regexp.QuoteMeta(value), `[0-9A-Za-z]`)
-	if isNumber(value) {
-		form = `\d+`
-	}
-	return regexp.MustCompile(regexp.QuoteMeta(before) + "(" + form + ")")
-}
-
-// siblingsOf returns the trails of a sample of values that look like that of t, and have begun with the same step.
-func (s *scene) siblingsOf(t *trail) (list []*trail) {
-	const most = 16
-	content := func(e *event.Event) string { return e.Text + " " + e.Body + " " + string(e.Payload) }
-	pattern, start := patternOf(t.text, content(t.carriers[0])), t.stepOf(t.carriers[0])
-	seen := map[string]bool{t.text: true}
-	var values []string
-	for _, e := range s.past {
-		if !s.mayCarry(e) || t.stepOf(e).host != start.host || e.Kind != t.carriers[0].Kind {
-			continue
-		}
-		if m := pattern.FindStringSubmatch(content(e)); m != nil && !seen[m[1]] && (&trail{text: m[1]}).stepOf(e) == start {
-			seen[m[1]] = true
-			values = append(values, m[1])
-		}
-	}
-	for i := range min(most, len(values)) {
-		value := values[i*len(values)/min(most, len(values))]
-		list = append(list, &trail{text: value, carriers: s.carriersOf(value)})
-	}
-	return list
+	continues := func(i int) bool { return has(unicode.IsDigit, i-1) && has(unicode.IsDigit, i) }
+	return !continues(start) && !continues(end)
 }
 
 // A step is a way for values to reach a host: a kind of message, a file, or a kind of output.
@@ -195,7 +165,7 @@ func (t *trail) stepOf(e *event.Event) step {
 	case e.Request != nil:
 		return step{e.To, "response " + shape(e.Request)}
 	case e.Proto == "tcp" || e.Proto == "udp": // its text is a part of its data
-		return step{e.To, "sent at " + e.Line + e.Function}
+		return step{e.To, "sent at " + e.Line}
 	}
 	return step{e.To, shape(e)}
 }

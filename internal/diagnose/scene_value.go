@@ -54,9 +54,7 @@ func (s *scene) wayOf(t *trail) report.Fact {
 		}
 		f.Events = append(f.Events, d.repeats[:2]...)
 	case departs:
-		latest = lastOf(filter(t.carriers, func(e *event.Event) bool {
-			return holderOf(e) == d.example.Host || e.Host == d.example.Host && e.Dropped()
-		}))
+		latest = d.from
 		sequel = fmt.Sprintf(" %s then %s; this one was not seen to.", d.others(), went(d.example))
 		fallthrough
 	default:
@@ -92,25 +90,55 @@ func times(n int) string {
 // addWay adds the first carrier of each step to a fact, and what has destroyed the copies on disks.
 func (s *scene) addWay(f *report.Fact, t *trail) {
 	order, carriers := t.steps()
-	for _, key := range order {
-		f.Events = append(f.Events, carriers[key][0])
+	var echoes []*event.Event // steps that it has taken before, to another host
+	for i, key := range order {
+		if slices.ContainsFunc(order[:i], func(earlier step) bool { return earlier.how == key.how }) {
+			echoes = append(echoes, carriers[key][0])
+		} else {
+			f.Events = append(f.Events, carriers[key][0])
+		}
+	}
+	f.Events = slices.Concat(f.Events, last(t.carriers, 1), echoes)
+	writes := filter(t.carriers, func(e *event.Event) bool { return e.Kind == event.Write && len(e.Stack) > 0 })
+	if w := firstOf(writes); w != nil {
+		f.Details = append(f.Details, fmt.Sprintf("%s first wrote it in %s", w.Host, report.CallChain(w.Stack, frames)))
 	}
 	for _, host := range s.run.Hosts {
-		write := lastOf(filter(t.carriers, func(e *event.Event) bool { return e.Kind == event.Write && e.Host == host }))
-		if write == nil {
-			continue
-		}
-		if line := fmt.Sprintf("%s last wrote it in %s", host, report.CallChain(write.Stack, frames)); len(write.Stack) > 0 && len(f.Details) == 0 {
-			f.Details = append(f.Details, line)
-		}
-		if end := s.destroyerOf(write, t); end != nil && len(end.Stack) > 0 {
-			f.Details = append(f.Details, fmt.Sprintf("%s destroyed its copy at %s, by %s in %s", host, text.Seconds(end.At), end.Label(), report.CallChain(end.Stack, frames)))
+		if end := s.lastDestroyer(filter(writes, func(w *event.Event) bool { return w.Host == host }), t); end != nil {
+			f.Details = append(f.Details, fmt.Sprintf("%s lost its last copy on disk, at %s: %s", host, text.Seconds(end.At), undoing(end)))
+			f.Events = append(f.Events, end)
 		}
 	}
 	if s.run.Unsearchable || s.run.Truncated {
 		f.Details = append(f.Details, "the run had too much data to search all of it")
 	}
 	f.Stacks = addStacks(nil, f.Events)
+}
+
+// lastDestroyer returns the event that has destroyed the last copy of some writes, or nil if a copy is left.
+// A write that a power loss has undone stands for that itself.
+func (s *scene) lastDestroyer(writes []*event.Event, t *trail) (final *event.Event) {
+	for _, w := range slices.Backward(writes) {
+		end := s.destroyerOf(w, t)
+		if w.Fate == event.Lost || w.Fate == event.Failed {
+			end = w
+		}
+		if end == nil {
+			return nil
+		}
+		if final == nil || end.At > final.At {
+			final = end
+		}
+	}
+	return final
+}
+
+// undoing describes an event that has destroyed a copy.
+func undoing(e *event.Event) string {
+	if len(e.Stack) == 0 {
+		return e.What()
+	}
+	return e.What() + ", in " + report.CallChain(e.Stack, frames)
 }
 
 // went describes a carrier as a predicate of its value.
@@ -121,7 +149,7 @@ func went(e *event.Event) string {
 	case event.Log:
 		return fmt.Sprintf("was logged by %s in %q", e.Host, text.Shorten(errlog.Quote(e.Text), 80))
 	}
-	return fmt.Sprintf("went from %s to %s in %s%s", e.Host, cmp.Or(e.To, e.Dst), name(e), at(e))
+	return fmt.Sprintf("went from %s to %s in %s", e.Host, cmp.Or(e.To, e.Dst), name(e))
 }
 
 // fateOf says what became of a carrier, or returns "", and the events that show it.
@@ -142,7 +170,7 @@ func (s *scene) fateOf(e *event.Event, t *trail) (fate string, events []*event.E
 	case e.Kind == event.Write && e.Outcome() != "":
 		return "that write was " + e.Outcome(), nil
 	case end != nil:
-		return fmt.Sprintf("at %s it was gone, after %s", text.Seconds(end.At), withOutcome(end.Label(), end)+at(end)), []*event.Event{end}
+		return fmt.Sprintf("that copy ended at %s: %s", text.Seconds(end.At), end.What()+at(end)), []*event.Event{end}
 	case response != nil && response.Fate != event.Delivered:
 		add("the response was not delivered", response)
 	case e.Query != nil && s.transactionFate(e) != "":
@@ -190,64 +218,6 @@ func (s *scene) destroyerOf(write *event.Event, t *trail) *event.Event {
 		cuts := e.Op == event.Truncate && int64(e.Size) <= offset
 		return overwrites || cuts || e.Op == event.Remove || e.Fate == event.Gone || e.Fate == event.Old
 	}))
-}
-
-// A departure is a step that a value has missed, or has taken more often than its siblings.
-type departure struct {
-	example   *event.Event   // of a sibling that has taken the missed step
-	repeats   []*event.Event // the carriers of the repeated step
-	agree, of int            // siblings
-}
-
-func (d departure) others() string {
-	if d.of == 1 {
-		return "Another value"
-	}
-	return fmt.Sprintf("In %d of %d cases, another value", d.agree, d.of)
-}
-
-func (d departure) contrast() string {
-	if d.of == 0 {
-		return ""
-	}
-	return fmt.Sprintf("; %d of %s did so once", d.agree, text.Count(d.of, "other value"))
-}
-
-// departureOf returns the departure on which most siblings agree. Among equals, that is the earliest.
-// A missed step must start on a host that the value has reached.
-func (s *scene) departureOf(t *trail) (best departure, ok bool) {
-	siblings := s.siblingsOf(t)
-	order, own := t.steps()
-	var missed []step
-	taken, once, examples := map[step]int{}, map[step]int{}, map[step]*event.Event{}
-	for _, sibling := range siblings {
-		theirs, carriers := sibling.steps()
-		for _, key := range theirs {
-			e := carriers[key][0]
-			taken[key]++
-			once[key] += 1 - unless(len(carriers[key]) == 1)
-			isNext := slices.ContainsFunc(order, func(reached step) bool { return reached.host == e.Host })
-			if own[key] == nil && examples[key] == nil && isNext {
-				missed, examples[key] = append(missed, key), e
-			}
-		}
-	}
-	var list []departure
-	for _, key := range missed {
-		list = append(list, departure{example: examples[key], agree: taken[key], of: len(siblings)})
-	}
-	for _, key := range order {
-		// Without siblings, a response that has the value again may be that to any poll.
-		if e := own[key][0]; len(own[key]) > 1 && (len(siblings) > 0 || e.IsMessage() && e.Request == nil) {
-			list = append(list, departure{repeats: own[key], agree: once[key], of: len(siblings)})
-		}
-	}
-	if len(list) == 0 {
-		return best, false
-	}
-	best = slices.MaxFunc(list, func(a, b departure) int { return a.agree - b.agree })
-	const leastShare = 4
-	return best, leastShare*best.agree >= best.of
 }
 
 // staleRead says whether the host that has returned one value of an oracle had seen the other, newer one.

@@ -66,13 +66,17 @@ func (a *Account) Best() string {
 	return a.Facts[0].Text
 }
 
-// FactLines formats the facts for a terminal.
+// FactLines formats the facts for a terminal. Only the first ones have their details.
 func (a *Account) FactLines() (lines []string) {
+	const roomForDetails = 8
 	for _, f := range a.Facts {
 		if f.Linked || f.Subject == ValueWay {
 			lines = append(lines, text.OneLine(f.Text))
 		} else {
 			lines = append(lines, "possibly unrelated: "+text.OneLine(f.Text))
+		}
+		if len(lines) > roomForDetails {
+			continue
 		}
 		for _, detail := range f.Details {
 			lines = append(lines, "    "+text.OneLine(detail))
@@ -84,8 +88,12 @@ func (a *Account) FactLines() (lines []string) {
 // Lines formats the facts, and at most so many rows of the timeline.
 func (a *Account) Lines(rows int) []string {
 	lines := a.FactLines()
-	if slices.ContainsFunc(a.Facts, func(f Fact) bool { return f.Subject == ValueWay && len(f.Events) > 0 }) {
+	if a.followsValue() {
 		lines = append(lines, a.rows(rows)...)
 	}
 	return lines
+}
+
+func (a *Account) followsValue() bool {
+	return slices.ContainsFunc(a.Facts, func(f Fact) bool { return f.Subject == ValueWay && len(f.Events) > 0 })
 }

@@ -205,10 +205,14 @@ func (d *Diagnosis) script() []string {
 
 func (d *Diagnosis) lines(n int, departures []string) []string {
 	const minRows, raceFrames = 4, 5
-	var lines []string
+	lines := d.FactLines()
+	if d.Minimized {
+		lines = slices.Insert(lines, 0, d.Subject()+":")
+	}
 	if d.Headline != d.Best() {
 		lines = append(lines, d.Headline)
 	}
+	n += len(d.FactLines()) // they take no room from the evidence
 	omitted := 0
 	for i, e := range d.Evidence {
 		// No other fact shows the test's inputs, what a program asked of its database, or what a power
@@ -236,10 +240,8 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 		lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", omitted))
 	}
 	rows := minRows
-	for _, f := range d.Facts {
-		if f.Subject == ValueWay {
-			rows = n
-		}
+	if d.followsValue() {
+		rows *= 2
 	}
 	lines = append(lines, d.rows(max(n-len(lines), rows))...)
 	if len(departures) > 0 {
@@ -252,10 +254,7 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 	for i := range lines {
 		lines[i] = text.OneLine(lines[i])
 	}
-	if d.Minimized {
-		return slices.Concat([]string{d.Subject() + ":"}, d.FactLines(), lines)
-	}
-	return append(d.FactLines(), lines...)
+	return lines
 }
 
 // Subject names the run that the diagnosis describes.

@@ -34,9 +34,9 @@ type Group struct {
 	Alternatives []*cause.Requirements `json:"-"` // of the minimized seeds that need other faults than those of Cause
 	Saved        string                `json:"-"` // the saved failure whose diagnosis the row shows, or ""
 	Failure      cause.Symptom         `json:"-"` // that has the message
-	Report       *Report               `json:"-"` // the best one, or nil
+	Reports      []*Report             `json:"-"` // the best first
 
-	gist []string // of Report, if the table has to stand in for its block
+	omitted []*Report // those of Reports that get no block
 }
 
 // IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.

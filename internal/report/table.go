@@ -74,8 +74,8 @@ func (t *table) addRow(g Group, faults string) {
 	if !fits {
 		t.add("", "faults", faults)
 	}
-	for _, line := range g.gist {
-		t.add("", "seen", cell(line))
+	for _, r := range g.omitted {
+		t.add("", "seen", cell(strings.Join(r.Gist(), " ")))
 	}
 	for _, other := range g.Others {
 		t.add("", "also", cell(other))

@@ -29,47 +29,46 @@ const (
 // Results formats the failures of a test: a block for each of the commonest causes, and a table of all,
 // unless one block says as much.
 func Results(reports []*Report, groups []Group, passing Group) string {
-	var b strings.Builder
 	shown := inFull(reports)
-	for _, r := range shown {
-		b.WriteString(r.Block() + "\n")
-	}
 	groups = slices.Clone(groups)
 	for i, g := range groups {
-		if g.Report != nil && !slices.Contains(shown, g.Report) {
-			groups[i].gist = g.Report.Gist()
+		for _, r := range g.Reports {
+			if !slices.Contains(shown, r) {
+				groups[i].omitted = append(groups[i].omitted, r)
+			}
 		}
 	}
 	saysMore := func(g Group) bool {
 		compares := g.Seeds > 1 && (len(groups) > 1 || len(g.Others) > 0)
-		return compares || g.mark() != "" || !slices.Contains(shown, g.Report)
+		lacksBlock := g.omitted != nil || g.Reports == nil && !g.Later
+		return compares || lacksBlock || g.mark() != ""
 	}
+	table, faults := "", ""
 	if slices.ContainsFunc(groups, saysMore) {
-		b.WriteString(Table(groups, passing))
+		table = Table(groups, passing)
+	} else if len(groups) == 1 && groups[0].Seeds > 1 {
+		faults = groups[0].Requirement(passing)
 	}
-	return b.String()
+	var b strings.Builder
+	for _, r := range shown {
+		b.WriteString(r.block(faults).String() + "\n")
+	}
+	return b.String() + table
 }
 
-// inFull returns the reports that get a block, in their order. Those with one symptom are often about one bug,
-// so only that with the most seeds is among them. A saved failure may have no row in the table.
+// inFull returns the reports that get a block, in their order. A saved failure may have no row in the table.
 func inFull(reports []*Report) []*Report {
-	var chosen []*Report
-	for _, r := range slices.SortedStableFunc(slices.Values(reports), func(a, b *Report) int { return len(b.Seeds) - len(a.Seeds) }) {
-		outnumbers := func(other *Report) bool { return len(other.Seeds) > len(r.Seeds) && other.Symptom().Same(r.Symptom()) }
-		if r.Saved != "" || len(chosen) < fullBlocks && !slices.ContainsFunc(reports, outnumbers) {
-			chosen = append(chosen, r)
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(reports), func(r *Report) bool { return !slices.Contains(chosen, r) })
+	bySeeds := slices.SortedStableFunc(slices.Values(reports), func(a, b *Report) int { return len(b.Seeds) - len(a.Seeds) })
+	isRare := func(r *Report) bool { return r.Saved == "" && slices.Index(bySeeds, r) >= fullBlocks }
+	return slices.DeleteFunc(slices.Clone(reports), isRare)
 }
 
 // Announcement says that a seed has failed, for the time until its block is printed.
 func (r *Report) Announcement() string {
-	title := strings.TrimSuffix(r.titled(r.Failures[0].Place.Path(), false), ": ")
-	if r.File == "" {
-		return text.Printable(title + "; rerun: " + r.Rerun)
-	}
-	return text.Printable(title + "; report: " + r.File)
+	b := block{strings.TrimSuffix(r.titled(r.Failures[0].Place.Path(), false), ": ")}
+	b.add("rerun: ", r.Rerun)
+	b.add("report: ", r.File)
+	return b.String()
 }
 
 // Result formats the failure of a seed for its subtest.
@@ -82,7 +81,10 @@ func (r *Report) Result() string {
 }
 
 // Block formats the report for a terminal. Lines after the first are indented.
-func (r *Report) Block() string {
+func (r *Report) Block() string { return r.block("").String() }
+
+// block takes the faults of the report's row, unless a table has them.
+func (r *Report) block(faults string) block {
 	// Times of the original run must not appear beside the timeline of a minimized one.
 	timed := r.Diagnosis == nil || !r.Diagnosis.Minimized
 	b := block{r.title(timed)}
@@ -129,6 +131,7 @@ func (r *Report) Block() string {
 		b.add(logTitle(r.Failures[0]), indent(tail(r.LogTail, room)))
 	}
 	b.add("", r.seedsLine())
+	b.add("faults: ", faults)
 	b = append(b, r.Notes...)
 	for _, hint := range r.Hints {
 		b.add("possibly unrelated, ", hint.Text())
@@ -141,7 +144,7 @@ func (r *Report) Block() string {
 	b.add("packets: ", r.Packets)
 	b.add("report: ", r.File)
 	b.add("page: ", r.Page)
-	return b.String()
+	return b
 }
 
 func logTitle(f event.Failure) string {
@@ -220,8 +223,8 @@ func (r *Report) detail() string {
 		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck || f.Kind == event.TimedOut || f.Kind == event.Leak):
 		return stackLines(f)
-	case f.Kind == event.Hang && r.Account().Best() != "":
-		return "" // the facts have the stacks that matter
+	case f.Kind == event.Hang && r.Account().Best() != "" && len(r.Account().Facts[0].Events) > 1:
+		return "" // a chain has the stacks that matter
 	default:
 		return head(f.Detail, detailLines)
 	}

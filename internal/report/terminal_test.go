@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -31,13 +32,17 @@ func TestFailuresWithOtherValuesAreOnlyCounted(t *testing.T) {
 	}
 }
 
-func TestOneBlockForEachSymptom(t *testing.T) {
-	rare, common := failing("order 7 was charged twice"), failing("order 0 was charged twice")
-	rare.Seeds, common.Seeds = []uint64{1}, []uint64{2, 3}
-	rare.Profile, common.Profile = "rare", "common"
-	rare.Seen = &Account{Facts: []Fact{{Text: "It went twice.", Linked: true}}}
-	got := Results([]*Report{rare, common}, []Group{{Message: rare.Summary(), Report: rare}}, Group{})
-	if strings.Contains(got, "profile: rare") || !strings.Contains(got, "profile: common") || !strings.Contains(got, "seen  It went twice.") {
+func TestRareCauseIsOnlyInTheTable(t *testing.T) {
+	var reports []*Report
+	var groups []Group
+	for i := range fullBlocks + 1 {
+		r := failing(fmt.Sprint("failure ", i))
+		r.Seeds = make([]uint64, i+1)
+		r.Seen = &Account{Facts: []Fact{{Text: fmt.Sprint("fact ", i), Linked: true}}}
+		reports, groups = append(reports, r), append(groups, Group{Message: r.Summary(), Reports: []*Report{r}})
+	}
+	got := Results(reports, groups, Group{})
+	if strings.Count(got, "failure 0") != 1 || strings.Count(got, "seen  fact") != 1 || !strings.Contains(got, "seen  fact 0") {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -152,7 +152,26 @@ func (ws *waits) watch(a event.Attempt) {
 		until := time.Duration(to - sched.Epoch)
 		if !done && until >= a.Ended-margin {
 			done = true
-			w.recorder.Attempting(ws.awaited(a.Goroutine), ws.tasks(), min(until, a.Ended))
+			blocked := w.sw.Blocked()
+			w.recorder.Attempting(ws.caller(a.Goroutine, blocked), blocked, ws.tasks(), min(until, a.Ended))
 		}
 	})
+}
+
+// caller is like awaited, but also follows a goroutine that has blocked right after Host.Go, as one does to
+// make a call with a timeout.
+func (ws *waits) caller(goroutine uint32, blocked []sched.Wait) uint32 {
+	goroutine = ws.awaited(goroutine)
+	i := slices.IndexFunc(blocked, func(wait sched.Wait) bool { return wait.Number == goroutine && wait.State != "sleep" })
+	if i < 0 {
+		return goroutine
+	}
+	for _, h := range ws.w.hosts {
+		for _, t := range h.current.tasks {
+			if t.kind == taskGo && t.starter == goroutine && time.Duration(blocked[i].Since-t.since) < time.Millisecond {
+				return ws.awaited(t.goroutine)
+			}
+		}
+	}
+	return goroutine
 }

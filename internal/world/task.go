@@ -15,6 +15,9 @@ import (
 // A task is a function that the test gave a host to run. If the process ends by itself first,
 // checks in the function are skipped, and the seed must not pass as if they had run.
 type task struct {
+	starter uint32 // the goroutine that has spawned it
+	since   int64
+
 	kind      taskKind
 	method    string     // that started it, if not Do or Go
 	caller    [1]uintptr // of Do or Go
@@ -73,6 +76,7 @@ func (t *task) state() life.Task {
 func (h *Host) spawn(t *task, f func()) {
 	b := h.current
 	t.index = len(b.tasks)
+	t.starter, t.since = sched.CurrentGoroutine(), h.w.sw.Now()
 	t.scripted = t.kind != taskMain && t.method != "Clients" && inScript()
 	b.tasks = append(b.tasks, t)
 	h.ranGo = h.ranGo || t.kind != taskMain || b.pkg == nil || b.pkg.digest() != ""

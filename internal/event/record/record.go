@@ -210,9 +210,9 @@ func (r *Recorder) Failing(waits []sched.Wait, isTask map[uint32]bool, open []ev
 
 // Attempting records the blocked goroutines while one of them makes the attempt that will fail. They stay
 // blocked until some time.
-func (r *Recorder) Attempting(goroutine uint32, isTask map[uint32]bool, until time.Duration) {
+func (r *Recorder) Attempting(goroutine uint32, waits []sched.Wait, isTask map[uint32]bool, until time.Duration) {
 	r.Run.Attempter = goroutine
-	r.Run.Attempt = r.waitEvents(r.world.Blocked(), isTask, until)
+	r.Run.Attempt = r.waitEvents(waits, isTask, until)
 }
 
 func (r *Recorder) waitEvents(waits []sched.Wait, isTask map[uint32]bool, at time.Duration) (list []*event.Event) {

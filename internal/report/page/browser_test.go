@@ -95,12 +95,12 @@ func TestPageInBrowser(t *testing.T) {
 		rest    = "|2.000000 b → a 200 OK (order-1) not delivered|3.000000 failure order-1 was charged twice"
 	)
 	browse(t, render(t, retry()), []step{
-		{`text('header > p, h1')`, "TestX, seed 7 · 2 of 20 seeds failed this check: 7, 18446744073709551615|It fails because a response was lost."},
+		{`text('header > p, h1')`, "TestX, seed 7 · 2 of 20 seeds failed this check: 7, 18446744073709551615|order-1 was charged twice|order-1 went twice.|It fails because a response was lost."},
 		{`text('.evidence')`, "required: the test passes without it 1 event a response was lost a retried|observed 1 event b created a file"},
-		{`text('header pre')`, "order-1 was charged twice|pay.Charge b.go:9|order-9 was charged twice"},
+		{`text('header pre')`, "pay.Charge x/pay/b.go:9|order-9 was charged twice"},
 		{`text('header dd')`, "b → a 200 OK: not delivered show|b → a 200 OK: delivered"},
 		{`text('.command')`, "dst test -c|dst test -a|dst test -b"},
-		{`text('header').match(/incomplete|too many events|at 3s of the minimized|inevitable|\b77/g)`, "incomplete,too many events,at 3s of the minimized,inevitable"},
+		{`text('header').match(/incomplete|too many events|at 3s of the minimized|inevitable|\b77/g)`, "too many events,incomplete,at 3s of the minimized,inevitable"},
 		{`text('#subject').includes('partly minimized')`, "true"},
 		{`rows()`, request + rest},
 		{`text('#rows mark')`, "order-1|order-1"},
@@ -134,7 +134,7 @@ func TestDeparturesInBrowser(t *testing.T) {
 	}
 	browse(t, render(t, r), []step{
 		{`all('img').length`, "0"},
-		{`text('.evidence pre')`, markup + " pay.Charge b.go:9"},
+		{`text('.evidence pre')`, markup + " pay.Charge x/pay/b.go:9"},
 		{`text('.departures b')`, "a|b|c|d|" + markup},
 		{`new Set(all('.departures > div').map(e => e.offsetTop)).size`, "1"},
 		{`document.documentElement.scrollWidth <= innerWidth`, "true"},
@@ -146,7 +146,8 @@ func TestHostileTextInBrowser(t *testing.T) {
 	const want = markup + `\u001b\u202e` + "\ufffd"
 	browse(t, render(t, hostile()), []step{
 		{`press('j'), all('img').length`, "0"},
-		{`text('h1')`, want},
+		{`text('h1').startsWith(text('.fact li').slice(0, -1))`, "true"},
+		{`text('.fact li')`, want},
 		{`text('.evidence p')`, want},
 		{`text('.selected span')`, want},
 		{`text('#hosts span')`, want + "|__proto__"},
@@ -157,8 +158,18 @@ func TestNoDiagnosisInBrowser(t *testing.T) {
 	r := retry()
 	r.Diagnosis = nil
 	browse(t, render(t, r), []step{
-		{`text('header h2, header pre')`, "Failure at 77s|order-9 was charged twice|Rerun"},
+		{`text('h1, header h2')`, "order-9 was charged twice|Failure at 77s|Rerun"},
 		{`all('main')[0].hidden`, "true"},
+	})
+}
+
+func TestHostsOfFactsHaveLanes(t *testing.T) {
+	stuck := &event.Event{Kind: event.Wait, Host: "f"}
+	run := &event.Run{Hosts: strings.Fields("a b c d e f g"), Events: []*event.Event{{Kind: event.Boot, Host: "a"}, {Kind: event.Check}}}
+	seen := &report.Account{Facts: []report.Fact{{Text: "f is stuck.", Linked: true, Events: []*event.Event{stuck}}}, Run: run, Timeline: run.Events}
+	browse(t, render(t, &report.Report{Failures: []event.Failure{{Message: "no reply"}}, Seen: seen}), []step{
+		{`text('h1, .gist')`, "no reply|f is stuck."},
+		{`text('#hosts span')`, "a|f"},
 	})
 }
 

@@ -47,7 +47,10 @@ type data struct {
 
 // Write writes the page of a report. A report without a recorded run has no timeline.
 func Write(w io.Writer, r *report.Report) error {
-	page := data{Report: r, Failure: r.Summary(), Gist: r.Gist(), Paths: map[string]string{}}
+	page := data{Report: r, Gist: r.Gist(), Paths: map[string]string{}}
+	if len(r.Described()) > 0 {
+		page.Failure = r.Summary()
+	}
 	for _, f := range r.Frames() {
 		page.Paths[f.File] = f.ShortFile()
 	}

@@ -123,7 +123,7 @@ function failures() {
 		diagnosis?.inevitable && html`<p class="note">${diagnosis.inevitable}</p>`,
 	];
 	if (!diagnosis?.minimized) return [
-		first && section(`Failure at ${duration(first.at)}`, [failure(first), original]),
+		first && [html`<h2>Failure at ${duration(first.at)}</h2>`, failure(first), original],
 		section('Rerun', command(report.rerun)),
 	];
 	const f = diagnosis.failure;

@@ -40,7 +40,7 @@ func (s *Sorter) Rows(id report.TestID) []*report.Row {
 
 // savedSummary returns the group of a saved failure whose cause no seed has had.
 func savedSummary(rep *report.Report) report.Group {
-	g := report.Group{Message: rep.Summary(), Failure: rep.DescribedSymptom(), Mildest: rep.Seed, Uncounted: true, Report: rep}
+	g := report.Group{Message: rep.Summary(), Failure: rep.DescribedSymptom(), Mildest: rep.Seed, Uncounted: true, Reports: []*report.Report{rep}}
 	if rep.Diagnosis != nil {
 		g.Cause = rep.Diagnosis.Cause
 	}

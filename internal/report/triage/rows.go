@@ -345,9 +345,7 @@ func (s *Sorter) summary(r *row) report.Group {
 			sum.Mildest, sum.Message, sum.Failure = x.Seed, x.Message, x.Symptom
 		}
 	}
-	if len(r.reports) > 0 {
-		sum.Report = r.reports[0]
-	}
+	sum.Reports = r.reports
 	sum.Apart = r.split && len(r.findings) == 0
 	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
 		rep := r.reports[i]

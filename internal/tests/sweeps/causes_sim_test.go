@@ -265,7 +265,8 @@ func init() {
 	}
 }
 
-var tableRow = regexp.MustCompile(`(?m)^ +\d+ +(kept=)?[\d(][\d, …)]*  \w+_test\.go.*$`)
+// tableRow matches a row, or the line of a block that stands for the only one.
+var tableRow = regexp.MustCompile(`(?m)^ +(\d+ +(kept=)?[\d(][\d, …)]*  \w+_test\.go|faults: ).*$`)
 
 func rowsOf(t *testing.T, r child.Result, want int) string {
 	t.Helper()
@@ -297,7 +298,7 @@ func TestUpdateInPlaceHasOneRow(t *testing.T) {
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "in place", nil, diagnosed).Has(t)
 	rowsOf(t, r, 1)
-	matches(t, r, `gone +requires (crash, or disk-error at /users|disk-error at /users, or crash)$`)
+	matches(t, r, `faults: requires (crash, or disk-error at /users|disk-error at /users, or crash)$`)
 }
 
 func TestRowsAreJoinedByCause(t *testing.T) {
@@ -365,7 +366,7 @@ func TestCauseIsSetAside(t *testing.T) {
 	dir := t.TempDir()
 	child.RunIn(t, dir, "one message", nil, diagnosed).Has(t, "set aside: '-dst.avoid=disk-error at /index'", "set aside: -dst.avoid=crash")
 	r := child.RunIn(t, dir, "one message", nil, diagnosed, "-dst.avoid=disk-error at /index").Has(t, "a known failure")
-	matches(t, r, `missing +requires crash$`)
+	matches(t, r, `faults: requires crash$`)
 	rowsOf(t, r, 1)
 	child.RunIn(t, dir, "one message", nil, "-dst.avoid=crash", "-dst.avoid=disk-error at /index").Passes(t).Says(t, "[avoided-faults]")
 	child.RunIn(t, t.TempDir(), "one message", nil, "-dst.avoid=crash; disk-error at /log").Has(t, "an entry is missing")
@@ -440,7 +441,7 @@ func TestBudgetEndsSweep(t *testing.T) {
 	}
 	t.Parallel()
 	child.Run(t, "quick", "-dst.budget=200ms").Passes(t).HasNot(t, "remaining seeds", "stopped")
-	child.Run(t, "quick", "-dst.budget=1h", "-dst.seeds=20").Passes(t).Says(t, "20 of 20 seeds passed")
+	child.Run(t, "quick", "-dst.budget=1h", "-dst.seeds=20").Passes(t).Says(t, "20 seeds passed")
 	child.Run(t, "quick", "-dst.budget=0").Has(t, "expected a positive CPU time")
 	r := child.RunIn(t, t.TempDir(), "three checks", []string{"DST_SHRINK="}, "-dst.budget=5s").Has(t, "requires crash")
 	r.HasNot(t, "remaining seeds")

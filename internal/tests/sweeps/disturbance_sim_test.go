@@ -98,7 +98,7 @@ func TestTableNamesDisturbances(t *testing.T) {
 		t.Skip("minimizes failures")
 	}
 	for needs := range disturbed {
-		matches(t, child.RunIn(t, t.TempDir(), needs, nil, diagnosed), `  `+needs+`$`)
+		matches(t, child.RunIn(t, t.TempDir(), needs, nil, diagnosed), `faults: `+needs+`$`)
 	}
 	results := filepath.Join(t.TempDir(), "results.json")
 	child.RunIn(t, t.TempDir(), "requires packet loss", nil, diagnosed, "-dst.json="+results)

@@ -182,7 +182,7 @@ func TestRunsAtOnceSaveAFailureOnce(t *testing.T) {
 
 func TestFaultThatOnlyPreventsAnotherFailureIsNotRequired(t *testing.T) {
 	r := newProject(t, "hidden by a fault").run("-dst.seeds=5").Has(t, "the sum is wrong")
-	matches(t, r, `the sum is wrong +requires no fault`)
+	matches(t, r, `(?s)the sum is wrong.* requires no fault`)
 }
 
 // eventuallyAndLeak waits in vain, for a service that may leak a goroutine for each call.

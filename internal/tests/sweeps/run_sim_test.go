@@ -127,8 +127,8 @@ func TestReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	child.Result{Out: string(data), Failed: true}.Has(t, "TestChild\nseed 1, fingerprint 0x", "the first", "the second", "a            10.0.0.1     boot 1, down", "a is up", "a crashes", "rerun: ")
-	if list, _ := filepath.Glob(filepath.Join(filepath.Dir(m[1]), "*")); len(list) != 1 {
-		t.Errorf("beside the report there are %q", list)
+	if list, _ := filepath.Glob(filepath.Join(filepath.Dir(m[1]), "*")); len(list) != 2 {
+		t.Errorf("beside the report and its page there are %q", list)
 	}
 
 	dir := t.TempDir()

@@ -118,7 +118,7 @@ func init() {
 func TestWorkersShareMemory(t *testing.T) {
 	t.Parallel()
 	r, processes := runCounted(t, "grows", []string{"SMALL_MACHINE=1"}, "-dst.seeds=60", "-dst.workers=16")
-	r.Passes(t).Says(t, "60 of 60 seeds passed", "the test process held 150 MiB for seed 20", "a worker held 150 MiB for seed 40")
+	r.Passes(t).Says(t, "60 seeds passed", "the test process held 150 MiB for seed 20", "a worker held 150 MiB for seed 40")
 	if want := 1 + 4 + 2; processes != want {
 		t.Errorf("%d processes ran the test, want %d:\n%s", processes, want, r.Out)
 	}

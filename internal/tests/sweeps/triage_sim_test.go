@@ -82,10 +82,10 @@ func TestRowsByCause(t *testing.T) {
 	for _, c := range []struct {
 		test string
 		rows int
-		rare string // the table has it
+		rare string // the output has it
 	}{{"one hang", 1, "has not returned"}, {"two errors", 2, "no such table"}, {"an early wording", 1, "deleted but is present"}} {
 		r := child.RunIn(t, t.TempDir(), c.test, nil, "-dst.shrink=0").Has(t)
-		matches(t, r, `(?s)seeds  minimized.*`+c.rare)
+		matches(t, r, c.rare)
 		if rows, reports := strings.Count(r.Out, "none from Chaos"), strings.Count(r.Out, "seeds failed at the same check"); rows != c.rows || reports != c.rows {
 			t.Errorf("%s: got %d rows and %d reports, want %d of each:\n%s", c.test, rows, reports, c.rows, r.Out)
 		}
@@ -95,7 +95,7 @@ func TestRowsByCause(t *testing.T) {
 func TestCheapestSeedIsDiagnosed(t *testing.T) {
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "one check", nil, "-dst.shrink=1m").Has(t)
-	matches(t, r, `^    seed \d+ failed.*: 0 power losses and [1-3] crashes\n.* seeds have this cause.*\n(.*\n)? +It fails because store crashed`)
+	matches(t, r, `^    seed \d+ failed.*: 0 power losses and [1-3] crashes\n(.*\n){1,2} +It fails because store crashed`)
 }
 
 func TestKnownFailures(t *testing.T) {
@@ -111,7 +111,7 @@ func TestKnownFailures(t *testing.T) {
 
 func TestTimedSweep(t *testing.T) {
 	child.Run(t, "quick", "-dst.time=200ms").Passes(t).HasNot(t, "remaining seeds", "stopped")
-	child.Run(t, "quick", "-dst.time=1h", "-dst.seeds=20").Passes(t).Says(t, "20 of 20 seeds passed")
+	child.Run(t, "quick", "-dst.time=1h", "-dst.seeds=20").Passes(t).Says(t, "20 seeds passed")
 	child.RunIn(t, t.TempDir(), "shallow", nil, "-dst.time=1h", "-dst.seeds=60").Has(t, "the index is corrupt")
 	child.Run(t, "quick", "-dst.time=0").Has(t, "expected a positive duration")
 }

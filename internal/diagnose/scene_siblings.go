@@ -1,0 +1,144 @@
+package diagnose
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+)
+
+// numbered matches a value such as "order-17" or "c2-5", and captures what precedes its first number.
+var numbered = regexp.MustCompile(`^(\D+)\d+(?:\D\d+)*$`)
+
+// patternOf returns an expression whose first group matches the values that are like one, given a text that has it.
+func patternOf(value, context string) *regexp.Regexp {
+	digits := regexp.MustCompile(`\d+`)
+	if numbered.MatchString(value) {
+		return regexp.MustCompile("(" + digits.ReplaceAllLiteralString(regexp.QuoteMeta(value), `\d+`) + ")")
+	}
+	const label = 3 // bytes before the value, as in "id="
+	before, _, _ := strings.Cut(context, value)
+	before = strings.ToValidUTF8(before[max(0, len(before)-label):], "")
+	form := regexp.MustCompile(`[0-9A-Za-z]`).ReplaceAllLiteralString(regexp.QuoteMeta(value), `[0-9A-Za-z]`)
+	if isNumber(value) {
+		form = `\d+`
+	}
+	return regexp.MustCompile(regexp.QuoteMeta(before) + "(" + form + ")")
+}
+
+// siblingsOf returns the trails of a sample of values that look like that of t, and have begun with the same step.
+func (s *scene) siblingsOf(t *trail) (list []*trail) {
+	const most = 16
+	content := func(e *event.Event) string { return e.Text + " " + e.Body + " " + string(e.Payload) }
+	pattern, start := patternOf(t.text, content(t.carriers[0])), t.stepOf(t.carriers[0])
+	seen := map[string]bool{t.text: true}
+	var values []string
+	for _, e := range s.past {
+		if !s.mayCarry(e) || holderOf(e) != start.host || e.Kind != t.carriers[0].Kind {
+			continue
+		}
+		if m := pattern.FindStringSubmatch(content(e)); m != nil && !seen[m[1]] && (&trail{text: m[1]}).stepOf(e) == start {
+			seen[m[1]] = true
+			values = append(values, m[1])
+		}
+	}
+	for i := range min(most, len(values)) {
+		value := values[i*len(values)/min(most, len(values))]
+		list = append(list, &trail{text: value, carriers: s.carriersOf(value)})
+	}
+	return list
+}
+
+// A departure is a step that a value has missed, or has taken more often than its siblings.
+type departure struct {
+	example   *event.Event   // of a sibling that has taken the missed step
+	from      *event.Event   // the value's own carrier, after which it has missed that
+	repeats   []*event.Event // the carriers of the repeated step
+	agree, of int            // siblings
+}
+
+func (d departure) others() string {
+	if d.of == 1 {
+		return "Another value"
+	}
+	return fmt.Sprintf("In %d of %d cases, another value", d.agree, d.of)
+}
+
+func (d departure) contrast() string {
+	if d.of == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %d of %s did so once", d.agree, text.Count(d.of, "other value"))
+}
+
+// departureOf returns the departure on which most siblings agree. Among equals, that is the earliest.
+func (s *scene) departureOf(t *trail) (departure, bool) {
+	const leastShare = 4 // one in so many
+	siblings := s.siblingsOf(t)
+	list := append(t.missedSteps(siblings), t.repeatedSteps(siblings)...)
+	if len(list) == 0 {
+		return departure{}, false
+	}
+	best := slices.MaxFunc(list, func(a, b departure) int { return a.agree - b.agree })
+	return best, leastShare*best.agree >= best.of
+}
+
+// missedSteps returns the steps that siblings have taken after one that the value shares with them. Which replica
+// or shard a value goes to is chance, so the same step to another host makes up for one, unless nearly all take it.
+func (t *trail) missedSteps(siblings []*trail) (list []departure) {
+	_, own := t.steps()
+	latest := map[string]*event.Event{} // by step.how
+	for _, e := range t.carriers {
+		latest[t.stepOf(e).how] = e
+	}
+	var order []step
+	missed := map[step]*departure{}
+	for _, sibling := range siblings {
+		theirs, carriers := sibling.steps()
+		for _, key := range theirs {
+			e := carriers[key][0]
+			previous := lastOf(filter(sibling.carriers[:slices.Index(sibling.carriers, e)], func(p *event.Event) bool { return holderOf(p) == e.Host }))
+			if own[key] != nil || previous == nil || latest[sibling.stepOf(previous).how] == nil {
+				continue
+			}
+			if missed[key] == nil {
+				order = append(order, key)
+				missed[key] = &departure{example: e, from: latest[sibling.stepOf(previous).how], of: len(siblings)}
+			}
+			missed[key].agree++
+		}
+	}
+	for _, key := range order {
+		d := missed[key]
+		wentElsewhere := latest[key.how] != nil && !latest[key.how].Dropped()
+		if !wentElsewhere || 4*d.agree > 3*d.of {
+			list = append(list, *d)
+		}
+	}
+	return list
+}
+
+// repeatedSteps returns the steps that the value has taken more than once.
+func (t *trail) repeatedSteps(siblings []*trail) (list []departure) {
+	once := map[step]int{}
+	for _, sibling := range siblings {
+		theirs, carriers := sibling.steps()
+		for _, key := range theirs {
+			if len(carriers[key]) == 1 {
+				once[key]++
+			}
+		}
+	}
+	order, own := t.steps()
+	for _, key := range order {
+		// Without siblings, a response that has the value again may be that to any poll.
+		isRequest := own[key][0].IsMessage() && own[key][0].Request == nil
+		if len(own[key]) > 1 && (len(siblings) > 0 || isRequest) {
+			list = append(list, departure{repeats: own[key], agree: once[key], of: len(siblings)})
+		}
+	}
+	return list
+}
