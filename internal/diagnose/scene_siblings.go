@@ -90,9 +90,10 @@ func (s *scene) departureOf(t *trail) (departure, bool) {
 // or shard a value goes to is chance, so the same step to another host makes up for one, unless nearly all take it.
 func (t *trail) missedSteps(siblings []*trail) (list []departure) {
 	_, own := t.steps()
-	latest := map[string]*event.Event{} // by step.how
+	latest, kinds := map[step]*event.Event{}, map[string]bool{}
 	for _, e := range t.carriers {
-		latest[t.stepOf(e).how] = e
+		latest[t.stepOf(e)] = e
+		kinds[t.stepOf(e).how] = kinds[t.stepOf(e).how] || !e.Dropped()
 	}
 	var order []step
 	missed := map[step]*departure{}
@@ -101,20 +102,19 @@ func (t *trail) missedSteps(siblings []*trail) (list []departure) {
 		for _, key := range theirs {
 			e := carriers[key][0]
 			previous := lastOf(filter(sibling.carriers[:slices.Index(sibling.carriers, e)], func(p *event.Event) bool { return holderOf(p) == e.Host }))
-			if own[key] != nil || previous == nil || latest[sibling.stepOf(previous).how] == nil {
+			if own[key] != nil || previous == nil || latest[sibling.stepOf(previous)] == nil {
 				continue
 			}
 			if missed[key] == nil {
 				order = append(order, key)
-				missed[key] = &departure{example: e, from: latest[sibling.stepOf(previous).how], of: len(siblings)}
+				missed[key] = &departure{example: e, from: latest[sibling.stepOf(previous)], of: len(siblings)}
 			}
 			missed[key].agree++
 		}
 	}
 	for _, key := range order {
 		d := missed[key]
-		wentElsewhere := latest[key.how] != nil && !latest[key.how].Dropped()
-		if !wentElsewhere || 4*d.agree > 3*d.of {
+		if !kinds[key.how] || 4*d.agree > 3*d.of {
 			list = append(list, *d)
 		}
 	}

@@ -20,7 +20,7 @@ const (
 	listedCauses   = 8 // failures of one run, if they have different causes
 	stackFrames    = 5
 	fileRows       = 200 // of a timeline in a file
-	contextLines   = 14  // of facts and the log together
+	contextLines   = 14  // of details, facts and the log together
 	messageLines   = 8
 	detailLines    = 12
 	findingLines   = 48 // of a detail that is itself the finding
@@ -127,7 +127,9 @@ func (r *Report) block(faults string) block {
 		b.add("and ", text.Count(omitted, "more failure"))
 	}
 	b = append(b, r.Explanation...)
-	if room := contextLines - len(r.Explanation); r.Diagnosis == nil && room >= contextLines/2 {
+	const leastRoom = 4
+	room := contextLines - len(r.Explanation) - strings.Count(r.detail(), "\n")
+	if r.Diagnosis == nil && room >= leastRoom {
 		b.add(logTitle(r.Failures[0]), indent(tail(r.LogTail, room)))
 	}
 	b.add("", r.seedsLine())

@@ -15,9 +15,6 @@ import (
 // A task is a function that the test gave a host to run. If the process ends by itself first,
 // checks in the function are skipped, and the seed must not pass as if they had run.
 type task struct {
-	starter uint32 // the goroutine that has spawned it
-	since   int64
-
 	kind      taskKind
 	method    string     // that started it, if not Do or Go
 	caller    [1]uintptr // of Do or Go
@@ -25,6 +22,8 @@ type task struct {
 	index     int        // in boot.tasks
 	returned  bool       // used only by its goroutine
 	scripted  bool       // see inScript
+	starter   uint32     // the goroutine that has spawned it
+	since     int64      // likewise, the time
 }
 
 type taskKind int

@@ -58,8 +58,10 @@ func (dg *diagnoser) observe(r *run, rep *report.Report) {
 	dg.sweep.Enter(sweep.Diagnosing)
 	defer dg.sweep.Enter(sweep.Idle)
 	f := rep.Failures[0]
-	o := dg.runner.control(r.out.Seed(), trial.Request{Input: r.settled.Input, Record: trial.Record{Events: true, Attempt: f.LastAttempt()}})
-	if o.Fingerprint() != r.out.Fingerprint() {
+	req := trial.Request{Input: r.settled, Record: trial.Record{Events: true, Attempt: f.LastAttempt()}}
+	req.Extent = trial.ToFailure
+	o := dg.runner.control(r.out.Seed(), req)
+	if !slices.ContainsFunc(o.Failures, func(again event.Failure) bool { return again.At == f.At && again.Kind == f.Kind }) {
 		return
 	}
 	dg.runner.label(r.input, o)

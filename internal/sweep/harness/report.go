@@ -42,6 +42,9 @@ func logTail(o *trial.Outcome) string {
 	if f.Kind == event.TimedOut {
 		return o.Journal.Progress(sched.Epoch+int64(f.At), logLines)
 	}
+	if f.Kind == event.Panic { // the runtime goes on to print what the failure says
+		f.At--
+	}
 	return o.Journal.Excerpt(sched.Epoch+int64(f.At), logLines, errlog.IsStack)
 }
 

@@ -47,7 +47,7 @@ type run struct {
 	packets string        // the path of the capture, or ""
 	note    string        // on what became of a saved failure, or ""
 
-	settled trial.Request // of out, after its appeals
+	settled trial.Input // of out, after its appeals
 
 	checkpoint *shrink.Checkpoint // of its diagnosis, while that is postponed
 	unrelated  bool               // its failure turned up in the search for another, saved one
@@ -157,7 +157,7 @@ func (rn *runner) execute(seed uint64, req trial.Request) *run {
 	before := rn.state.get()
 	rn.appeals.Settle(seed, req, func(seed uint64, req trial.Request) *trial.Outcome {
 		rn.state.dropLog(before) // that of a replaced run
-		r.start, r.settled = req.Start, req
+		r.start, r.settled = req.Start, req.Input
 		began := time.Now()
 		r.out, r.logged = rn.executeOnce(seed, req)
 		r.took = time.Since(began)
