@@ -53,7 +53,9 @@ func (s *scene) facts() []report.Fact {
 func (s *scene) account(facts []report.Fact) report.Account {
 	a := report.Account{Facts: facts, Run: s.run, Timeline: slices.Clone(last(s.past, 1))}
 	for _, f := range facts {
-		a.Show(f.Events...)
+		if !f.IsAside() {
+			a.Show(f.Events...)
+		}
 	}
 	for _, t := range s.trails {
 		a.Values = append(a.Values, t.text)

@@ -106,7 +106,7 @@ func fileFact(reader, cause, origin *event.Event) report.Fact {
 }
 
 // lossFacts returns the latest loss that was read afterwards on the hosts of other facts. Nothing links it
-// to the failure.
+// to the failure, and an installed server expects it.
 func (s *scene) lossFacts(others []report.Fact) []report.Fact {
 	var hosts []string
 	for _, f := range others {
@@ -115,7 +115,9 @@ func (s *scene) lossFacts(others []report.Fact) []report.Fact {
 		}
 		hosts = append(hosts, f.Hosts()...)
 	}
-	list := filter(s.losses(), func(l loss) bool { return slices.Contains(hosts, l.change.Host) && !s.isOwnFile(l.change) })
+	list := filter(s.losses(), func(l loss) bool {
+		return slices.Contains(hosts, l.change.Host) && !slices.Contains(s.run.Installed, l.change.Host)
+	})
 	if len(list) == 0 {
 		return nil
 	}

@@ -5,9 +5,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/witness"
 )
 
 // numbered matches a value such as "order-17" or "c2-5", and captures what precedes its first number.
@@ -35,19 +37,20 @@ func (s *scene) siblingsOf(t *trail) (list []*trail) {
 	content := func(e *event.Event) string { return e.Text + " " + e.Body + " " + string(e.Payload) }
 	pattern, start := patternOf(t.text, content(t.carriers[0])), t.stepOf(t.carriers[0])
 	seen := map[string]bool{t.text: true}
-	var values []string
+	var firsts []witness.Mention
 	for _, e := range s.past {
 		if !s.mayCarry(e) || holderOf(e) != start.host || e.Kind != t.carriers[0].Kind {
 			continue
 		}
 		if m := pattern.FindStringSubmatch(content(e)); m != nil && !seen[m[1]] && (&trail{text: m[1]}).stepOf(e) == start {
 			seen[m[1]] = true
-			values = append(values, m[1])
+			firsts = append(firsts, witness.Mention{Text: m[1], From: e.At})
 		}
 	}
-	for i := range min(most, len(values)) {
-		value := values[i*len(values)/min(most, len(values))]
-		list = append(list, &trail{text: value, carriers: s.carriersOf(value)})
+	n := min(most, len(firsts))
+	for i := range n {
+		m := firsts[i*len(firsts)/n]
+		list = append(list, s.trailSince(m.Text, m.From))
 	}
 	return list
 }
@@ -78,7 +81,7 @@ func (d departure) contrast() string {
 func (s *scene) departureOf(t *trail) (departure, bool) {
 	const leastShare = 4 // one in so many
 	siblings := s.siblingsOf(t)
-	list := append(t.missedSteps(siblings), t.repeatedSteps(siblings)...)
+	list := append(t.missedSteps(siblings, s.failure.At), t.repeatedSteps(siblings)...)
 	if len(list) == 0 {
 		return departure{}, false
 	}
@@ -88,7 +91,7 @@ func (s *scene) departureOf(t *trail) (departure, bool) {
 
 // missedSteps returns the steps that siblings have taken after one that the value shares with them. Which replica
 // or shard a value goes to is chance, so the same step to another host makes up for one, unless nearly all take it.
-func (t *trail) missedSteps(siblings []*trail) (list []departure) {
+func (t *trail) missedSteps(siblings []*trail, now time.Duration) (list []departure) {
 	_, own := t.steps()
 	latest, kinds := map[step]*event.Event{}, map[string]bool{}
 	for _, e := range t.carriers {
@@ -102,12 +105,16 @@ func (t *trail) missedSteps(siblings []*trail) (list []departure) {
 		for _, key := range theirs {
 			e := carriers[key][0]
 			previous := lastOf(filter(sibling.carriers[:slices.Index(sibling.carriers, e)], func(p *event.Event) bool { return holderOf(p) == e.Host }))
-			if own[key] != nil || previous == nil || latest[sibling.stepOf(previous)] == nil {
+			if own[key] != nil || previous == nil {
+				continue
+			}
+			from := latest[sibling.stepOf(previous)]
+			if from == nil || now-from.At < e.At-previous.At { // or it has not had the time
 				continue
 			}
 			if missed[key] == nil {
 				order = append(order, key)
-				missed[key] = &departure{example: e, from: latest[sibling.stepOf(previous)], of: len(siblings)}
+				missed[key] = &departure{example: e, from: from, of: len(siblings)}
 			}
 			missed[key].agree++
 		}

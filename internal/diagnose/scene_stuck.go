@@ -43,26 +43,36 @@ func (s *scene) stuckFacts() (list []report.Fact) {
 	if s.failure.Kind == event.Leak || s.failure.EndsProcess() {
 		return list
 	}
-	isExplained := len(shown) > 1
 	for _, c := range m.chains() {
-		end := c.links[len(c.links)-1]
-		isShown := slices.ContainsFunc(shown, func(l link) bool { return l.Line == end.Line })
+		isExplained := len(shown) > 1
+		// Where a chain has been shown, another one to the same end is only a further waiter.
+		own := c.links[0]
+		if isExplained {
+			own = c.links[len(c.links)-1]
+		}
+		isShown := slices.ContainsFunc(shown, func(l link) bool { return l.Line == own.Line })
 		// Other waits are so common that they only serve for want of anything else.
-		isOdd := c.links[0].Blocked.Locking() || c.links[0].Blocked.Sending()
-		if !isShown && len(list) < most && (isOdd || !isExplained) {
+		if !isShown && len(list) < most && (isOdd(c.links[0].Blocked) || !isExplained) {
 			add(m, c, false)
 		}
 	}
 	return list
 }
 
-// saysMore reports whether the chain of the failing call adds to the failure. Where that is a leak, or a check that
-// has polled in vain, it must lead somewhere.
+// saysMore reports whether the chain of the failing call adds to the failure.
 func (s *scene) saysMore(c chain) bool {
 	call := c.links[0]
-	leadsOn := len(c.links) > 1 || call.holder != nil || call.request != nil
-	hasPolled := s.failure.Kind == event.TimedOut && s.failure.Goroutine == 0 && !cause.ShowsOutage(&s.failure)
-	return leadsOn || s.failure.Kind != event.Leak && !hasPolled
+	switch f := &s.failure; {
+	case len(c.links) > 1 || call.holder != nil || call.request != nil:
+		return true
+	case f.Kind == event.Leak: // its message names the place
+		return false
+	case f.Kind == event.Hang || f.Goroutine != 0:
+		return true
+	case f.Kind == event.TimedOut: // a slow poll may have had a wrong result
+		return cause.ShowsOutage(f)
+	}
+	return !strings.HasSuffix(call.Stack[0].File, "_test.go") // the test's own timeout is no news
 }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.
@@ -108,14 +118,14 @@ func (m standstill) startups() (list []*event.Event) {
 }
 
 // chains returns a chain for each place at which a goroutine has long been stuck, cycles and long ones first.
-// A wait for a lock or for a receiver is out of the ordinary in any run; other waits only if something is late.
+// Unless something is late, it must be an odd wait.
 func (m standstill) chains() (list []chain) {
 	seen := map[string]bool{}
 	for _, w := range slices.SortedStableFunc(slices.Values(m.waits), bySuspicion) {
 		g := w.Blocked
 		isLate := m.waitedInVain() && g.Suspicion() >= suspicious-1
 		isOld := blockedFor(w) >= longWait || m.failure.Kind == event.Hang
-		if isOld && !isIdle(g) && len(g.Stack) > 0 && !seen[w.Line] && (g.Locking() || g.Sending() || isLate) {
+		if isOld && !isIdle(g) && len(g.Stack) > 0 && !seen[w.Line] && (isOdd(g) || isLate) {
 			seen[w.Line] = true
 			list = append(list, m.follow(w))
 		}
@@ -124,6 +134,12 @@ func (m standstill) chains() (list []chain) {
 		return cmp.Or(unless(a.cycle != nil)-unless(b.cycle != nil), len(b.links)-len(a.links))
 	})
 	return list
+}
+
+// isOdd reports whether a long wait is out of the ordinary in any run: one for a lock or a receiver, or a call
+// of a library by the test.
+func isOdd(g *event.Goroutine) bool {
+	return g.Locking() || g.Sending() || g.Task && inCall(g)
 }
 
 // deadlockedLine returns the first line that has acquired a lock of a deadlock, or "".
@@ -202,9 +218,9 @@ func (m standstill) neighbors(c chain) string {
 // summary says how a chain ends. A wait for a lock or a receiver says more than those which may follow it.
 func (s *scene) summary(c chain) string {
 	i := len(c.links) - 1
-	isOdd := func(l link) bool { return l.Blocked.Sending() || l.tie == holds }
+	holdsUp := func(l link) bool { return l.Blocked.Sending() || l.tie == holds }
 	for j, l := range c.links {
-		if isOdd(l) && !c.links[len(c.links)-1].Blocked.Locking() {
+		if holdsUp(l) && !c.links[len(c.links)-1].Blocked.Locking() {
 			i = j
 		}
 	}

@@ -3,8 +3,11 @@ package diagnose
 import (
 	"bytes"
 	"encoding/hex"
+	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -31,7 +34,9 @@ const (
 func (s *scene) findTrails() (list []*trail) {
 	const most, few = 6, 8
 	for _, m := range last(s.failure.Mentions, most) {
-		list = append(list, s.trailOf(m))
+		t := s.trailOf(m)
+		t.mention = &m
+		list = append(list, t)
 	}
 	if list != nil {
 		return list
@@ -42,10 +47,17 @@ func (s *scene) findTrails() (list []*trail) {
 	for i, word := range words {
 		// Where a message compares two states, the words that it repeats are those that agree.
 		repeated := len(words) > 40 && slices.Contains(words[i+1:], word) || slices.Contains(words[:i], word)
-		if len(list) == most || repeated || !s.looksLikeData(word) {
+		if len(list) == most || repeated {
 			continue
 		}
-		t := &trail{text: word, carriers: s.carriersOf(word)}
+		t := &trail{text: word}
+		if m, ok := s.labeled(words[max(i-1, 0)], word); ok {
+			t = s.trailOf(m)
+		} else if s.looksLikeData(word) {
+			t.carriers = s.carriersOf(word)
+		} else {
+			continue
+		}
 		isID := len(word) >= longValue && !s.failure.EndsProcess() // it is news if that cannot be followed
 		if n := len(t.carriers); (n > 0 || isID) && n <= max(few, cargo/4) {
 			list = append(list, t)
@@ -66,21 +78,45 @@ func (s *scene) looksLikeData(word string) bool {
 	return strings.ContainsFunc(word, unicode.IsDigit) || len(word) >= 2*longValue && word == strings.ToUpper(word)
 }
 
-// trailOf follows a value of an oracle. A number may stand for a word of its operation, as 17 does for
-// "order-17". A value that was around before its first operation cannot be told from other data.
+// labeled returns a number of the failure, as in "order 47", if a message has it with that label too, as in
+// "/orders/47". Other numbers are mostly counts.
+func (s *scene) labeled(label, number string) (witness.Mention, bool) {
+	if !isNumber(number) || isNumber(label) || !strings.Contains(s.failure.Message, label+" "+number) {
+		return witness.Mention{}, false
+	}
+	pattern := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(label) + `(s|_?id)?\W{0,3}` + number + `\b`)
+	for _, e := range s.past {
+		if e.IsMessage() && pattern.MatchString(e.Text+" "+e.Body) {
+			return witness.Mention{Text: number, From: e.At, To: e.At}, true
+		}
+	}
+	return witness.Mention{}, false
+}
+
+// trailOf follows a value from its first use on. A number may stand for a word, as 17 does for "order-17".
 func (s *scene) trailOf(m witness.Mention) *trail {
-	t := &trail{text: m.Text, mention: &m}
 	if isNumber(m.Text) {
-		t.text = s.spellingOf(m)
+		m.Text = s.spellingOf(m)
 	}
-	t.carriers = s.carriersOf(t.text)
-	if len(t.text) < shortValue && len(t.carriers) > 0 && t.carriers[0].At < m.From {
-		t.carriers = nil
+	return s.trailSince(m.Text, m.From)
+}
+
+// trailSince leaves out of a short value's trail the steps that had it before its first use: there it is
+// other data.
+func (s *scene) trailSince(value string, since time.Duration) *trail {
+	t := &trail{text: value, carriers: s.carriersOf(value)}
+	if len(value) >= shortValue {
+		return t
 	}
+	noisy := map[string]bool{}
+	for _, e := range t.carriers {
+		noisy[t.stepOf(e).how] = noisy[t.stepOf(e).how] || e.At < since
+	}
+	t.carriers = slices.DeleteFunc(t.carriers, func(e *event.Event) bool { return noisy[t.stepOf(e).how] })
 	return t
 }
 
-func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
+func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
 // spellingOf returns the first word that ends with a number in the time of its operations, or else the number.
 func (s *scene) spellingOf(m witness.Mention) string {
@@ -89,12 +125,17 @@ func (s *scene) spellingOf(m witness.Mention) string {
 			continue
 		}
 		for _, word := range event.Words(e.Text + " " + e.Body) {
-			if stem, ok := strings.CutSuffix(word, m.Text); ok && !strings.ContainsFunc(stem, unicode.IsDigit) {
+			if endsWithNumber(word, m.Text) {
 				return word
 			}
 		}
 	}
 	return m.Text
+}
+
+func endsWithNumber(word, number string) bool {
+	stem, ok := strings.CutSuffix(word, number)
+	return ok && !strings.ContainsFunc(stem, unicode.IsDigit)
 }
 
 // mayCarry reports whether an event holds data of the program.
@@ -104,16 +145,32 @@ func (s *scene) mayCarry(e *event.Event) bool {
 
 // carriersOf returns the events that have a value. A UUID may also travel as its 16 bytes.
 func (s *scene) carriersOf(value string) []*event.Event {
+	if isNumber(value) && len(value) < shortValue {
+		return s.carriersOfNumber(value)
+	}
 	binary, err := hex.DecodeString(strings.ReplaceAll(value, "-", ""))
 	isUUID := err == nil && len(binary) == 16
-	isShortNumber := isNumber(value) && len(value) < shortValue // headers are full of those
+	inExcerpt := func(s string) bool { return strings.Contains(s, value) && slices.Contains(event.Words(s), value) }
 	return filter(s.past, func(e *event.Event) bool {
 		if !s.mayCarry(e) {
 			return false
 		}
-		inExcerpt := func(s string) bool { return strings.Contains(s, value) && slices.Contains(event.Words(s), value) }
-		inPayload := !isShortNumber && indexOf(e.Payload, value) >= 0
-		return inPayload || inExcerpt(e.Text) || inExcerpt(e.Body) || isUUID && bytes.Contains(e.Payload, binary)
+		return indexOf(e.Payload, value) >= 0 || inExcerpt(e.Text) || inExcerpt(e.Body) || isUUID && bytes.Contains(e.Payload, binary)
+	})
+}
+
+// carriersOfNumber searches only what has been decoded, since headers and logs are full of small numbers.
+// The number may have a stem, or be a binary value of PostgreSQL.
+func (s *scene) carriersOfNumber(number string) []*event.Event {
+	n, _ := strconv.Atoi(number) // it is short
+	binary := []string{fmt.Sprintf("0x%08x", n), fmt.Sprintf("0x%016x", n)}
+	spells := func(word string) bool { return endsWithNumber(word, number) || slices.Contains(binary, word) }
+	return filter(s.past, func(e *event.Event) bool {
+		if !s.mayCarry(e) || e.Kind == event.Log {
+			return false
+		}
+		excerpt := e.Text + " " + e.Body
+		return (strings.Contains(excerpt, number) || strings.Contains(excerpt, "0x")) && slices.ContainsFunc(event.Words(excerpt), spells)
 	})
 }
 

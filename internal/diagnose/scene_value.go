@@ -35,7 +35,7 @@ func (s *scene) valueFacts() (list []report.Fact) {
 // wayOf says where a value went, and where its way differs from that of others.
 func (s *scene) wayOf(t *trail) report.Fact {
 	f := report.Fact{Subject: report.ValueWay}
-	value := text.Shorten(t.text, 60)
+	value := t.subject()
 	if len(t.carriers) == 0 {
 		f.Text = value + " could not be followed: it is too short to tell from other data."
 		if len(t.text) >= shortValue {
@@ -78,6 +78,14 @@ func (s *scene) outputAfter(carrier *event.Event) []*event.Event {
 		return e.FD != 0 && e.Host == holderOf(carrier) && arrived <= e.At && e.At < arrived+prompt
 	})
 	return lines[:min(len(lines), most)]
+}
+
+// subject returns the value for the start of a sentence.
+func (t *trail) subject() string {
+	if isNumber(t.text) {
+		return "The value " + t.text
+	}
+	return text.Shorten(t.text, 60)
 }
 
 func times(n int) string {
@@ -231,7 +239,7 @@ func (s *scene) staleRead(trails []*trail) (report.Fact, bool) {
 		return report.Fact{}, false
 	}
 	f := report.Fact{Subject: report.ValueWay, Linked: true, Events: []*event.Event{read}}
-	f.Text = fmt.Sprintf("%s %s at %s.", text.Shorten(stale.text, 60), went(read), text.Seconds(read.At))
+	f.Text = fmt.Sprintf("%s %s at %s.", stale.subject(), went(read), text.Seconds(read.At))
 	value := text.Shorten(newer.text, 60)
 	seen := firstOf(filter(newer.carriers, func(e *event.Event) bool { return holderOf(e) == read.Host && !e.Dropped() }))
 	if seen == nil || max(seen.At, seen.End) > read.At && seen.IsMessage() {

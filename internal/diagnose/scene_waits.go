@@ -36,7 +36,7 @@ const (
 	first   tie = iota // it starts the chain
 	holds              // the lock
 	shares             // it has used the WaitGroup, or the other end of a channel
-	child              // it was started just before the wait
+	child              // it was started shortly before the wait
 	serves             // it has blocked since the request arrived
 	reads              // it is the reader of the connection
 	precede            // it waits to write, which blocks later readers of the lock
@@ -82,11 +82,18 @@ func (m standstill) next(l *link, c chain) (*event.Event, tie) {
 	if e := m.pick(func(w *event.Event) bool { return hasUser(l.Event, w.Go) && w.Line != l.Line }); e != nil {
 		return e, shares
 	}
+	if g.Sending() {
+		return nil, first
+	}
 	return m.pick(func(w *event.Event) bool {
-		awaitsSignal := w.Blocked.Call == "" && w.Blocked.Receiving() // which may be its parent's
-		return w.Blocked.Parent == l.Go && blockedSoonAfter(w, g.Since-instant) && !g.Sending() && !awaitsSignal
+		awaitsSignal := w.Blocked.Receiving() && !inCall(w.Blocked) // which may be its parent's
+		isAsOld := blockedFor(l.Event)/2 <= blockedFor(w) && blockedFor(w) <= 2*blockedFor(l.Event)+instant
+		return w.Blocked.Parent == l.Go && isAsOld && !awaitsSignal
 	}), child
 }
+
+// inCall reports whether a goroutine is blocked in a library, and not in the user's own code.
+func inCall(g *event.Goroutine) bool { return g.Call != "" || !event.Innermost(g.Stack).InMainModule() }
 
 // holderOf is next for a goroutine that needs a lock.
 func (m standstill) holderOf(l *link, c chain) (*event.Event, tie) {

@@ -40,6 +40,10 @@ const (
 	ValueWay        Subject = "value"
 )
 
+// IsAside reports whether the fact may have nothing to do with the failure. A value's way has, even if it
+// explains nothing.
+func (f *Fact) IsAside() bool { return !f.Linked && f.Subject != ValueWay }
+
 // Hosts returns the hosts of a fact's events.
 func (f *Fact) Hosts() (hosts []string) {
 	for _, e := range f.Events {
@@ -70,7 +74,7 @@ func (a *Account) Best() string {
 func (a *Account) FactLines() (lines []string) {
 	const roomForDetails = 8
 	for _, f := range a.Facts {
-		if f.Linked || f.Subject == ValueWay {
+		if !f.IsAside() {
 			lines = append(lines, text.OneLine(f.Text))
 		} else {
 			lines = append(lines, "possibly unrelated: "+text.OneLine(f.Text))

@@ -76,7 +76,7 @@ func TestTimelineShowsMessageOfLogLine(t *testing.T) {
 func TestPanicsThroughLoggerAreDistinct(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "logged panics", nil, "-dst.shrink=0")
 	r.Has(t, "diagnosis.appendEntry  ", "diagnosis.applyEntry  ", "panicked: the term went back\n").HasNot(t, "logger.Panicf", "logger.emit")
-	if strings.Count(r.Out, "is out of order\n") != 2 {
+	if strings.Count(r.Out, "panicked: index") != 2 {
 		t.Errorf("want a report for each caller of the logger, got\n%s", r.Out)
 	}
 }
