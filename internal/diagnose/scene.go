@@ -46,7 +46,11 @@ func Observe(run *event.Run, failure event.Failure) *report.Account {
 func (s *scene) facts() []report.Fact {
 	list := slices.Concat(s.hostFacts(), s.stuckFacts(), s.valueFacts())
 	list = append(list, s.lossFacts(list)...)
-	slices.SortStableFunc(list, func(a, b report.Fact) int { return unless(a.Linked) - unless(b.Linked) })
+	rank := func(f report.Fact) int {
+		leadsNowhere := f.Subject == report.StuckGoroutines && len(f.Events) == 1
+		return 2*unless(f.Linked) + unless(!leadsNowhere)
+	}
+	slices.SortStableFunc(list, func(a, b report.Fact) int { return rank(a) - rank(b) })
 	return list
 }
 

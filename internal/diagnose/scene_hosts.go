@@ -139,8 +139,9 @@ func (s *scene) wasMissed(host string) bool {
 
 // lastActs says where a process has ended by itself, and which file it had just used.
 func (s *scene) lastActs(exit *event.Event) (lines []string) {
-	if exit.Fate != event.Panicked && len(exit.Stack) > 0 {
-		lines = append(lines, "it exited in "+report.CallChain(exit.Stack, frames))
+	isQuoted := exit.Fate == event.Panicked && exit.Host == s.failure.Host && len(s.failure.Stack) > 0
+	if len(exit.Stack) > 0 && !isQuoted {
+		lines = append(lines, "it ended in "+report.CallChain(exit.Stack, frames))
 	}
 	own := filter(life(s.run, exit), func(e *event.Event) bool { return e.Go == exit.Go && exit.At-e.At < longWait })
 	if op := lastOf(filter(own, s.dataOf(exit.Host))); op != nil {
@@ -149,8 +150,7 @@ func (s *scene) lastActs(exit *event.Event) (lines []string) {
 	return lines
 }
 
-// addEnding adds to a fact the last words of a process, and how the last one before it ended that has not
-// failed too.
+// addEnding adds to a fact the last words of a process, and the latest kill or stop before it.
 func (s *scene) addEnding(f *report.Fact, exit *event.Event) {
 	events := filter(life(s.run, exit), func(e *event.Event) bool { return e.Host == exit.Host })
 	reason := errlog.Reason(outputOf(events))
@@ -160,13 +160,13 @@ func (s *scene) addEnding(f *report.Fact, exit *event.Event) {
 	earlier := filter(s.past, func(e *event.Event) bool {
 		return isExit(e) && e.Host == exit.Host && e.At <= events[0].At && e != exit
 	})
-	sound := lastOf(filter(earlier, func(e *event.Event) bool { return !hasFailed(e) }))
+	sound := lastOf(filter(earlier, func(e *event.Event) bool { return !endedItself(e) }))
 	switch n := len(earlier) - 1 - slices.Index(earlier, sound); {
 	case sound == nil:
 	case n == 0:
 		f.Details = append(f.Details, "the process before it "+s.ending(sound))
 	default:
-		f.Details = append(f.Details, fmt.Sprintf("it has failed %d times since a process %s", n+1, s.ending(sound)))
+		f.Details = append(f.Details, fmt.Sprintf("that has happened %d times since a process %s", n+1, s.ending(sound)))
 	}
 	f.Stacks = addStacks(nil, []*event.Event{exit})
 }

@@ -59,20 +59,18 @@ func (s *scene) stuckFacts() (list []report.Fact) {
 	return list
 }
 
-// saysMore reports whether the chain of the failing call adds to the failure.
+// saysMore reports whether the chain of the failing call adds to the failure. A wait that was over by then
+// may have ended well.
 func (s *scene) saysMore(c chain) bool {
-	call := c.links[0]
-	switch f := &s.failure; {
-	case len(c.links) > 1 || call.holder != nil || call.request != nil:
-		return true
-	case f.Kind == event.Leak: // its message names the place
-		return false
-	case f.Kind == event.Hang || f.Goroutine != 0:
-		return true
-	case f.Kind == event.TimedOut: // a slow poll may have had a wrong result
-		return cause.ShowsOutage(f)
+	call, end, f := c.links[0], c.links[len(c.links)-1], &s.failure
+	leadsOn := len(c.links) > 1 || call.holder != nil
+	if f.Kind == event.Leak { // its message names the place
+		return leadsOn
 	}
-	return !strings.HasSuffix(call.Stack[0].File, "_test.go") // the test's own timeout is no news
+	later := s.final().find(end.Go)
+	isStillBlocked := later != nil && later.Blocked.Since == end.Blocked.Since
+	inLibrary := len(end.Stack) > 0 && !strings.HasSuffix(end.Stack[0].File, "_test.go")
+	return isStillBlocked || cause.ShowsOutage(f) || f.Kind == event.TimedOut && (inLibrary || end.request != nil)
 }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.
@@ -233,7 +231,9 @@ func (s *scene) summary(c chain) string {
 	case len(c.cycle) > 1:
 		var places []string
 		for _, l := range c.cycle {
-			places = append(places, report.CallChain(l.Stack, 1))
+			if len(c.cycle) == 2 || l.Blocked.Locking() || holdsUp(l) {
+				places = append(places, report.CallChain(l.Stack, 1))
+			}
 		}
 		return fmt.Sprintf("%s is stuck: %s wait for each other.", host, text.List(places))
 	case end.holder != nil:

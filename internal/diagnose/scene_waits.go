@@ -46,21 +46,24 @@ const (
 func (m standstill) follow(e *event.Event) (c chain) {
 	for how := first; e != nil; {
 		if i := slices.IndexFunc(c.links, func(l link) bool { return l.Event == e }); i >= 0 {
-			c.cycle = c.links[i:]
+			// Any other wait may also end by a timer, or by a goroutine that has yet to use the channel.
+			if slices.ContainsFunc(c.links[i:], func(l link) bool { return l.Blocked.Locking() || l.Blocked.Sending() }) {
+				c.cycle = c.links[i:]
+			}
 			break
 		}
 		l := link{Event: e, tie: how}
-		e, how = m.next(&l, c)
+		e, how = m.next(&l)
 		c.links = append(c.links, l)
 	}
 	return c
 }
 
 // next completes a link, and returns the goroutine that it waits for, or nil.
-func (m standstill) next(l *link, c chain) (*event.Event, tie) {
+func (m standstill) next(l *link) (*event.Event, tie) {
 	g := l.Blocked
 	if g.Locking() {
-		return m.holderOf(l, c)
+		return m.holderOf(l)
 	}
 	if isIdle(g) && l.tie == holds { // it has forgotten the lock
 		return nil, first
@@ -96,7 +99,7 @@ func (m standstill) next(l *link, c chain) (*event.Event, tie) {
 func inCall(g *event.Goroutine) bool { return g.Call != "" || !event.Innermost(g.Stack).InMainModule() }
 
 // holderOf is next for a goroutine that needs a lock.
-func (m standstill) holderOf(l *link, c chain) (*event.Event, tie) {
+func (m standstill) holderOf(l *link) (*event.Event, tie) {
 	if len(l.For) == 0 {
 		return nil, first
 	}
@@ -105,7 +108,7 @@ func (m standstill) holderOf(l *link, c chain) (*event.Event, tie) {
 	if holder != nil {
 		l.holder = &l.For[slices.IndexFunc(l.For, func(u event.User) bool { return u.Go == holder.Go })]
 	}
-	if l.Blocked.Reason == "sync.RWMutex.RLock" && holder == l.Event {
+	if l.Blocked.Reason == "sync.RWMutex.RLock" {
 		writer := m.pick(func(w *event.Event) bool {
 			return w.Blocked.Reason == "sync.RWMutex.Lock" && slices.Contains(w.For, *l.holder)
 		})

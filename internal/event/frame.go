@@ -55,12 +55,12 @@ func (f Frame) ShortFile() string {
 	return path.Join(strings.TrimPrefix(f.directory(), "github.com/"), path.Base(f.File))
 }
 
-// version matches the version in the name of a module's directory.
-var version = regexp.MustCompile(`@v[^/]*`)
+// These match what the module cache adds to an import path.
+var version, capital = regexp.MustCompile(`@v[^/]*`), regexp.MustCompile(`![a-z]`)
 
 func (f Frame) directory() string {
 	if _, cached, ok := strings.Cut(path.Dir(f.File), "/pkg/mod/"); ok {
-		return version.ReplaceAllString(cached, "")
+		return capital.ReplaceAllStringFunc(version.ReplaceAllString(cached, ""), func(s string) string { return strings.ToUpper(s[1:]) })
 	}
 	dir, name := path.Split(f.Function)
 	name, _, _ = strings.Cut(name, ".")

@@ -39,19 +39,23 @@ func Results(reports []*Report, groups []Group, passing Group) string {
 		}
 	}
 	saysMore := func(g Group) bool {
-		compares := g.Seeds > 1 && (len(groups) > 1 || len(g.Others) > 0)
+		compares := g.Seeds > 1 && len(groups) > 1
 		lacksBlock := g.omitted != nil || g.Reports == nil && !g.Later
 		return compares || lacksBlock || g.mark() != ""
 	}
-	table, faults := "", ""
+	table := ""
+	var row block
 	if slices.ContainsFunc(groups, saysMore) {
 		table = Table(groups, passing)
 	} else if len(groups) == 1 && groups[0].Seeds > 1 {
-		faults = groups[0].Requirement(passing)
+		for _, other := range groups[0].Others {
+			row.add("also: ", cell(other))
+		}
+		row.add("faults: ", groups[0].Requirement(passing))
 	}
 	var b strings.Builder
 	for _, r := range shown {
-		b.WriteString(r.block(faults).String() + "\n")
+		b.WriteString(r.block(row).String() + "\n")
 	}
 	return b.String() + table
 }
@@ -81,10 +85,10 @@ func (r *Report) Result() string {
 }
 
 // Block formats the report for a terminal. Lines after the first are indented.
-func (r *Report) Block() string { return r.block("").String() }
+func (r *Report) Block() string { return r.block(nil).String() }
 
-// block takes the faults of the report's row, unless a table has them.
-func (r *Report) block(faults string) block {
+// block takes the lines of the report's row, unless a table has them.
+func (r *Report) block(row block) block {
 	// Times of the original run must not appear beside the timeline of a minimized one.
 	timed := r.Diagnosis == nil || !r.Diagnosis.Minimized
 	b := block{r.title(timed)}
@@ -133,7 +137,7 @@ func (r *Report) block(faults string) block {
 		b.add(logTitle(r.Failures[0]), indent(tail(r.LogTail, room)))
 	}
 	b.add("", r.seedsLine())
-	b.add("faults: ", faults)
+	b = append(b, row...)
 	b = append(b, r.Notes...)
 	for _, hint := range r.Hints {
 		b.add("possibly unrelated, ", hint.Text())

@@ -165,7 +165,7 @@ func init() {
 			}
 		})
 	}})
-	add("exit", scenario{want: []string{"server is not running: … (exited with status 1)", "it exited in … (@fatal)", "its last output: open config.yml: no such file"}, body: func(w *dst.World) {
+	add("exit", scenario{want: []string{"server is not running: … (exited with status 1)", "it ended in … (@fatal)", "its last output: open config.yml: no such file"}, body: func(w *dst.World) {
 		h := w.Host("server", func() error {
 			_ = exec.Command("/sbin/ip", "route").Run() // harmless, although it is not simulated
 			_, err := os.ReadFile("config.yml")
