@@ -72,9 +72,18 @@ type loss struct {
 
 // explainLostData adds what power losses took from the files that were read afterwards.
 func (q *inquiry) explainLostData() {
+	const most = 1000 // changes of one power loss to look at, since each takes a pass over the events
 	var list []loss
-	for _, l := range q.losses() {
-		e := l.change
+	seen := map[time.Duration]int{}
+	for i, e := range q.past {
+		if e.Kind != event.Loss && e.Kind != event.Name || seen[e.At] == most {
+			continue
+		}
+		seen[e.At]++
+		reader, directness := findReader(e, q.past[i+1:])
+		if reader == nil {
+			continue
+		}
 		required := slices.ContainsFunc(q.needs, func(n need) bool {
 			other := func(d sched.Decision) bool {
 				effect := q.run.Effects[d]
@@ -85,8 +94,8 @@ func (q *inquiry) explainLostData() {
 		if q.isOwnFile(e) && !required {
 			continue
 		}
-		l.score = append([]int{unless(required)}, l.score...)
-		list = append(list, l)
+		named := strings.Contains(q.failure.Message, path.Base(e.File))
+		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At), -int(reader.At)}})
 	}
 	slices.SortStableFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
 	for i := 0; len(list) > 0; i++ {

@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -105,46 +104,39 @@ func fileFact(reader, cause, origin *event.Event) report.Fact {
 	return f
 }
 
-// lossFacts returns the latest loss that was read afterwards on the hosts of other facts. Nothing links it
-// to the failure, and an installed server expects it.
-func (s *scene) lossFacts(others []report.Fact) []report.Fact {
-	var hosts []string
-	for _, f := range others {
-		if f.Subject == report.FileState {
-			return nil
-		}
-		hosts = append(hosts, f.Hosts()...)
-	}
-	list := filter(s.losses(), func(l loss) bool {
-		return slices.Contains(hosts, l.change.Host) && !slices.Contains(s.run.Installed, l.change.Host)
-	})
-	if len(list) == 0 {
+// damagedFile returns the damaged file that the failure names, or else the last one that a host has read, unless
+// other facts have one. An installed server expects its losses.
+func (s *scene) damagedFile(others []report.Fact) []report.Fact {
+	const most = 20 // files, since each takes a pass over the events
+	if slices.ContainsFunc(others, func(f report.Fact) bool { return f.Subject == report.FileState }) {
 		return nil
 	}
-	l := slices.MinFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
-	f := fileFact(l.reader, l.change, l.origin)
-	f.Text = fmt.Sprintf("At %s, a power loss on %s %v.", text.Seconds(l.change.At), l.change.Host, l)
-	return []report.Fact{f}
-}
-
-// losses returns what power losses took from the files that were read afterwards.
-func (s *scene) losses() (list []loss) {
-	const most = 1000 // changes of one power loss to look at, since each takes a pass over the events
-	seen := map[time.Duration]int{}
-	for i, e := range s.past {
-		if e.Kind != event.Loss && e.Kind != event.Name || seen[e.At] == most {
-			continue
-		}
-		seen[e.At]++
-		if reader, directness := findReader(e, s.past[i+1:]); reader != nil {
-			score := []int{unless(s.names(e)), directness, -int(e.At), -int(reader.At)}
-			list = append(list, loss{change: e, origin: findOrigin(e, s.past[:i]), reader: reader, score: score})
+	var readers []*event.Event
+	seen := map[[2]string]bool{}
+	for _, e := range slices.Backward(s.past) {
+		if file := [2]string{e.Host, e.File}; isFileInput(e) && e.Op != event.List && !seen[file] && !slices.Contains(s.run.Installed, e.Host) {
+			seen[file] = true
+			readers = append(readers, e)
 		}
 	}
-	return list
+	slices.SortStableFunc(readers, func(a, b *event.Event) int { return unless(s.names(a)) - unless(s.names(b)) })
+	for _, reader := range readers[:min(len(readers), most)] {
+		if mishap, cause, origin := s.mishapOf(reader); mishap != "" {
+			f := fileFact(reader, cause, origin)
+			f.Text = fmt.Sprintf("%s was %s at %s; %s.", reader.Host, withOutcome(doing(reader), reader), text.Seconds(reader.At), mishap)
+			f.Linked = s.names(reader)
+			return []report.Fact{f}
+		}
+	}
+	return nil
 }
 
-// names reports whether the failure's message names the file of an event.
+// names reports whether the failure names the file of an event. A name without a digit or an extension may be an
+// ordinary word.
 func (s *scene) names(e *event.Event) bool {
-	return strings.Contains(s.failure.Message, path.Base(e.File))
+	name := path.Base(e.File)
+	if !strings.ContainsAny(name, ".0123456789") {
+		return strings.Contains(s.failure.Message, e.File)
+	}
+	return strings.Contains(s.failure.Message, name) && slices.Contains(event.Words(s.failure.Message), name)
 }

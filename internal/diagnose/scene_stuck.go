@@ -9,7 +9,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -70,7 +69,8 @@ func (s *scene) saysMore(c chain) bool {
 	later := s.final().find(end.Go)
 	isStillBlocked := later != nil && later.Blocked.Since == end.Blocked.Since
 	inLibrary := len(end.Stack) > 0 && !strings.HasSuffix(end.Stack[0].File, "_test.go")
-	return isStillBlocked || cause.ShowsOutage(f) || f.Kind == event.TimedOut && (inLibrary || end.request != nil)
+	hasTimedOut := leadsOn || end.request != nil || inLibrary && blockedFor(end.Event) >= longWait
+	return isStillBlocked || s.waitedInVain() && hasTimedOut
 }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.

@@ -155,7 +155,8 @@ func (s *scene) carriersOf(value string) []*event.Event {
 		if !s.mayCarry(e) {
 			return false
 		}
-		return indexOf(e.Payload, value) >= 0 || inExcerpt(e.Text) || inExcerpt(e.Body) || isUUID && bytes.Contains(e.Payload, binary)
+		inPayload := indexOf(e.Payload, value) >= 0 || isUUID && bytes.Contains(e.Payload, binary)
+		return inPayload || inExcerpt(e.Text) || inExcerpt(e.Body)
 	})
 }
 

@@ -49,7 +49,9 @@ func Results(reports []*Report, groups []Group, passing Group) string {
 		table = Table(groups, passing)
 	} else if len(groups) == 1 && groups[0].Seeds > 1 {
 		for _, other := range groups[0].Others {
-			row.add("also: ", cell(other))
+			if !slices.ContainsFunc(shown, func(r *Report) bool { return r.Summary() == other }) {
+				row.add("also: ", cell(other))
+			}
 		}
 		row.add("faults: ", groups[0].Requirement(passing))
 	}
