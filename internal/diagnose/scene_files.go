@@ -32,7 +32,7 @@ func (s *scene) fatalFile(exit *event.Event) (report.Fact, bool) {
 		}
 		if mishap, cause, origin := s.mishapOf(reader); mishap != "" {
 			f := fileFact(reader, cause, origin)
-			f.Text = fmt.Sprintf("%s ended after %s; %s.", exit.Host, withOutcome(doing(reader), reader), mishap)
+			f.Text = fmt.Sprintf("%s ended after %s; %s.", exit.Host, reading(reader), mishap)
 			return f, true
 		}
 	}
@@ -53,14 +53,14 @@ func (s *scene) dataOf(host string) func(*event.Event) bool {
 
 // isFileInput reports whether a process has learned something from a file operation.
 func isFileInput(e *event.Event) bool {
-	return e.File != "" && (e.Op == event.Read || e.Op == event.List || e.Fate == event.Failed || e.Op == event.Open && !e.WriteOnly)
+	return e.Kind == event.File && (e.Op == event.Read || e.Op == event.List || e.Fate == event.Failed || e.Op == event.Open && !e.WriteOnly)
 }
 
 // mishapOf returns the latest thing that went wrong with a file before it was read, or "". It also returns
 // the fault's event, and the operation that it has hit, which may be nil.
 func (s *scene) mishapOf(reader *event.Event) (mishap string, cause, origin *event.Event) {
 	before := s.run.Events[:slices.Index(s.run.Events, reader)]
-	var kill *event.Event // that has followed the events which are yet to come
+	var kill *event.Event // if the host has changed no file between the current event and it
 	for i, e := range slices.Backward(before) {
 		if e.Host != reader.Host {
 			continue
@@ -78,10 +78,13 @@ func (s *scene) mishapOf(reader *event.Event) (mishap string, cause, origin *eve
 			return "the disk had corrupted it", e, nil
 		case isDiskError(e):
 			return "earlier, " + withOutcome(doing(e), e), e, e
-		case e.Mutates() && kill != nil && kill.At-finished(e) < prompt:
+		case e.Mutates() && e.Kind != event.Sync && kill != nil && kill.At-e.At < prompt:
 			return fmt.Sprintf("an earlier process %s right after %s", kill.Text, doing(e)), kill, e
 		case e.Op == event.Create || e.Op == event.Rename: // the file has no earlier history
 			return "", nil, nil
+		}
+		if e.Mutates() {
+			kill = nil
 		}
 	}
 	return "", nil, nil
@@ -120,15 +123,27 @@ func (s *scene) damagedFile(others []report.Fact) []report.Fact {
 		}
 	}
 	slices.SortStableFunc(readers, func(a, b *event.Event) int { return unless(s.names(a)) - unless(s.names(b)) })
+	var found []report.Fact
 	for _, reader := range readers[:min(len(readers), most)] {
 		if mishap, cause, origin := s.mishapOf(reader); mishap != "" {
 			f := fileFact(reader, cause, origin)
-			f.Text = fmt.Sprintf("%s was %s at %s; %s.", reader.Host, withOutcome(doing(reader), reader), text.Seconds(reader.At), mishap)
+			f.Text = fmt.Sprintf("At %s, %s was %s; %s.", text.Seconds(reader.At), reader.Host, reading(reader), mishap)
 			f.Linked = s.names(reader)
-			return []report.Fact{f}
+			found = append(found, f)
 		}
 	}
-	return nil
+	// Any kill of a busy process follows a write.
+	rank := func(f report.Fact) int { return 2*unless(f.Linked) + unless(!isKill(f.Events[0])) }
+	slices.SortStableFunc(found, func(a, b report.Fact) int { return rank(a) - rank(b) })
+	return found[:min(len(found), 1)]
+}
+
+// reading describes an input from a file, without the line that a fact has among its details.
+func reading(e *event.Event) string {
+	if e.Error != "" {
+		return fmt.Sprintf("%s %s (%s)", gerunds[e.Op], e.Files(), e.Error)
+	}
+	return gerunds[e.Op] + " " + e.Files()
 }
 
 // names reports whether the failure names the file of an event. A name without a digit or an extension may be an
