@@ -44,8 +44,8 @@ func Observe(run *event.Run, failure event.Failure) *report.Account {
 
 // facts returns the state at the failure, and the way of its values. Those that are linked to it come first.
 func (s *scene) facts() []report.Fact {
-	list := slices.Concat(s.hostFacts(), s.stuckFacts(), s.valueFacts())
-	list = append(list, s.damagedFile(list)...)
+	hosts, exits := s.hostFacts()
+	list := slices.Concat(s.fileFacts(exits), hosts, s.stuckFacts(), s.valueFacts())
 	rank := func(f report.Fact) int {
 		leadsNowhere := f.Subject == report.StuckGoroutines && len(f.Events) == 1
 		return 2*unless(f.Linked) + unless(!leadsNowhere)

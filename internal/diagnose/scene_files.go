@@ -12,31 +12,56 @@ import (
 	"github.com/dstkit/dst/internal/report"
 )
 
-// fatalFile returns the history of the file over which a process has ended, if a fault has touched it.
-// That is a file which its last words name, or else its last input.
-func (s *scene) fatalFile(exit *event.Event) (report.Fact, bool) {
-	events := life(s.run, exit)
-	own := filter(events, func(e *event.Event) bool { return e.Host == exit.Host })
-	words := event.Words(exit.Text + " " + errlog.Reason(outputOf(own)))
-	isData := s.dataOf(exit.Host)
-	named := lastOf(filter(own, func(e *event.Event) bool { return isFileInput(e) && slices.Contains(words, path.Base(e.File)) }))
-	input := lastOf(filter(events, func(e *event.Event) bool {
-		if e.To == exit.Host { // it may have ended over a message, or a refusal
-			return e.Kind == event.Packet && e.Fate == event.Delivered && e.End <= exit.At
-		}
-		return e.Host == exit.Host && isFileInput(e) && isData(e) && e.Go == exit.Go && exit.At-e.At < longWait
-	}))
-	for _, reader := range []*event.Event{named, input} {
-		if reader == nil || reader.File == "" {
-			continue
-		}
-		if mishap, cause, origin := s.mishapOf(reader); mishap != "" {
-			f := fileFact(reader, cause, origin)
-			f.Text = fmt.Sprintf("%s ended after %s; %s.", exit.Host, reading(reader), mishap)
-			return f, true
+// fileFacts returns one file that was read after a fault had touched it: one that the failure names, one over
+// which a process has ended, or else the latest. An installed server expects its losses.
+func (s *scene) fileFacts(exits []*event.Event) []report.Fact {
+	const most = 20 // files, since each takes a pass over the events
+	inputs := s.fileInputs()
+	linked := filter(inputs, func(e *event.Event) bool { return names(s.failure.Message, e) })
+	for _, exit := range exits {
+		linked = append(linked, s.fatalInputs(exit)...)
+	}
+	readers := slices.Concat(linked, filter(inputs, func(e *event.Event) bool { return !slices.Contains(s.run.Installed, e.Host) }))
+	var found []report.Fact
+	for i, reader := range readers[:min(len(readers), most)] {
+		if f, ok := s.mishapOf(reader); ok {
+			f.Linked = i < len(linked)
+			found = append(found, f)
 		}
 	}
-	return report.Fact{}, false
+	// Any kill of a busy process follows a write.
+	rank := func(f report.Fact) int { return 2*unless(f.Linked) + unless(!isKill(f.Events[0])) }
+	slices.SortStableFunc(found, func(a, b report.Fact) int { return rank(a) - rank(b) })
+	return found[:min(len(found), 1)]
+}
+
+// fileInputs returns the last input from each file, the latest first.
+func (s *scene) fileInputs() (list []*event.Event) {
+	seen := map[[2]string]bool{}
+	for _, e := range slices.Backward(s.past) {
+		if file := [2]string{e.Host, e.File}; isFileInput(e) && e.Op != event.List && !seen[file] {
+			seen[file] = true
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// fatalInputs returns the inputs over which a process may have ended: from a file that its last words name,
+// and its very last one, unless that came from the network.
+func (s *scene) fatalInputs(exit *event.Event) []*event.Event {
+	events := life(s.run, exit)
+	own := filter(events, func(e *event.Event) bool { return e.Host == exit.Host })
+	words := exit.Text + " " + errlog.Reason(outputOf(own))
+	named := last(filter(own, func(e *event.Event) bool { return isFileInput(e) && names(words, e) }), 1)
+	isData := s.dataOf(exit.Host)
+	inputs := filter(events, func(e *event.Event) bool {
+		if e.To == exit.Host {
+			return e.Kind == event.Packet && e.Fate == event.Delivered && e.End <= exit.At
+		}
+		return e.Go == exit.Go && isFileInput(e) && isData(e) && exit.At-e.At < longWait
+	})
+	return append(named, filter(last(inputs, 1), isFileInput)...)
 }
 
 // dataOf returns a test for the operations in the directories that a host has changed. Others are mostly those of
@@ -56,9 +81,8 @@ func isFileInput(e *event.Event) bool {
 	return e.Kind == event.File && (e.Op == event.Read || e.Op == event.List || e.Fate == event.Failed || e.Op == event.Open && !e.WriteOnly)
 }
 
-// mishapOf returns the latest thing that went wrong with a file before it was read, or "". It also returns
-// the fault's event, and the operation that it has hit, which may be nil.
-func (s *scene) mishapOf(reader *event.Event) (mishap string, cause, origin *event.Event) {
+// mishapOf returns the latest thing that went wrong with a file before it was read.
+func (s *scene) mishapOf(reader *event.Event) (report.Fact, bool) {
 	before := s.run.Events[:slices.Index(s.run.Events, reader)]
 	var kill *event.Event // if the host has changed no file between the current event and it
 	for i, e := range slices.Backward(before) {
@@ -73,29 +97,31 @@ func (s *scene) mishapOf(reader *event.Event) (mishap string, cause, origin *eve
 		case !isSame && !inListing:
 		case e.Kind == event.Loss || e.Kind == event.Name:
 			l := loss{change: e, origin: findOrigin(e, before[:i])}
-			return "a power loss had " + l.participle(), e, l.origin
+			return fileFact(reader, e, l.origin, "earlier, a power loss "+l.String()), true
 		case e.Kind == event.Damage:
-			return "the disk had corrupted it", e, nil
+			return fileFact(reader, e, nil, "earlier, the disk corrupted it"), true
 		case isDiskError(e):
-			return "earlier, " + withOutcome(doing(e), e), e, e
+			return fileFact(reader, e, e, "earlier, "+withOutcome(doing(e), e)), true
 		case e.Mutates() && e.Kind != event.Sync && kill != nil && kill.At-e.At < prompt:
-			return fmt.Sprintf("an earlier process %s right after %s", kill.Text, doing(e)), kill, e
+			return fileFact(reader, kill, e, fmt.Sprintf("an earlier process %s right after %s", kill.Text, doing(e))), true
 		case e.Op == event.Create || e.Op == event.Rename: // the file has no earlier history
-			return "", nil, nil
+			return report.Fact{}, false
 		}
 		if e.Mutates() {
 			kill = nil
 		}
 	}
-	return "", nil, nil
+	return report.Fact{}, false
 }
 
-// participle is like String, to follow "had".
-func (l loss) participle() string { return strings.Replace(l.String(), "undid", "undone", 1) }
-
-// fileFact returns a fact without a text about a file that was read after a fault. Origin may be nil.
-func fileFact(reader, cause, origin *event.Event) report.Fact {
-	f := report.Fact{Subject: report.FileState, Events: []*event.Event{cause, reader}}
+// fileFact describes an input, the fault before it, and the operation that the fault has hit, which may be nil.
+func fileFact(reader, fault, origin *event.Event, mishap string) report.Fact {
+	input := gerunds[reader.Op] + " " + reader.Files()
+	if reader.Error != "" {
+		input += " (" + reader.Error + ")"
+	}
+	f := report.Fact{Subject: report.FileState, Events: []*event.Event{fault, reader}}
+	f.Text = fmt.Sprintf("At %s, %s was %s; %s.", text.Seconds(reader.At), reader.Host, input, mishap)
 	if origin != nil && len(origin.Stack) > 0 {
 		f.Details = append(f.Details, "changed in "+report.CallChain(origin.Stack, frames))
 		f.Events = append(f.Events, origin)
@@ -107,51 +133,12 @@ func fileFact(reader, cause, origin *event.Event) report.Fact {
 	return f
 }
 
-// damagedFile returns the damaged file that the failure names, or else the last one that a host has read, unless
-// other facts have one. An installed server expects its losses.
-func (s *scene) damagedFile(others []report.Fact) []report.Fact {
-	const most = 20 // files, since each takes a pass over the events
-	if slices.ContainsFunc(others, func(f report.Fact) bool { return f.Subject == report.FileState }) {
-		return nil
-	}
-	var readers []*event.Event
-	seen := map[[2]string]bool{}
-	for _, e := range slices.Backward(s.past) {
-		if file := [2]string{e.Host, e.File}; isFileInput(e) && e.Op != event.List && !seen[file] && !slices.Contains(s.run.Installed, e.Host) {
-			seen[file] = true
-			readers = append(readers, e)
-		}
-	}
-	slices.SortStableFunc(readers, func(a, b *event.Event) int { return unless(s.names(a)) - unless(s.names(b)) })
-	var found []report.Fact
-	for _, reader := range readers[:min(len(readers), most)] {
-		if mishap, cause, origin := s.mishapOf(reader); mishap != "" {
-			f := fileFact(reader, cause, origin)
-			f.Text = fmt.Sprintf("At %s, %s was %s; %s.", text.Seconds(reader.At), reader.Host, reading(reader), mishap)
-			f.Linked = s.names(reader)
-			found = append(found, f)
-		}
-	}
-	// Any kill of a busy process follows a write.
-	rank := func(f report.Fact) int { return 2*unless(f.Linked) + unless(!isKill(f.Events[0])) }
-	slices.SortStableFunc(found, func(a, b report.Fact) int { return rank(a) - rank(b) })
-	return found[:min(len(found), 1)]
-}
-
-// reading describes an input from a file, without the line that a fact has among its details.
-func reading(e *event.Event) string {
-	if e.Error != "" {
-		return fmt.Sprintf("%s %s (%s)", gerunds[e.Op], e.Files(), e.Error)
-	}
-	return gerunds[e.Op] + " " + e.Files()
-}
-
-// names reports whether the failure names the file of an event. A name without a digit or an extension may be an
+// names reports whether a message names the file of an event. A name without a digit or an extension may be an
 // ordinary word.
-func (s *scene) names(e *event.Event) bool {
+func names(message string, e *event.Event) bool {
 	name := path.Base(e.File)
 	if !strings.ContainsAny(name, ".0123456789") {
-		return strings.Contains(s.failure.Message, e.File)
+		return strings.Contains(message, e.File)
 	}
-	return strings.Contains(s.failure.Message, name) && slices.Contains(event.Words(s.failure.Message), name)
+	return strings.Contains(message, name) && slices.Contains(event.Words(message), name)
 }

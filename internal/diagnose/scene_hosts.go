@@ -13,8 +13,8 @@ import (
 	"github.com/dstkit/dst/internal/report"
 )
 
-// hostFacts returns the hosts that are down or do not listen, and the files over which processes have ended.
-func (s *scene) hostFacts() (list []report.Fact) {
+// hostFacts returns the hosts that are down or do not listen, and the exits by which processes have failed the run.
+func (s *scene) hostFacts() (list []report.Fact, exits []*event.Event) {
 	hosts := slices.SortedStableFunc(slices.Values(s.run.Hosts), func(a, b string) int {
 		return unless(a == s.failure.Host) - unless(b == s.failure.Host)
 	})
@@ -23,21 +23,19 @@ func (s *scene) hostFacts() (list []report.Fact) {
 		exit := lastOf(filter(changes, isExit))
 		f, isNews := s.stateOf(host, changes)
 		isFailure := s.failure.Host == host && s.failure.EndsProcess()
-		if exit != nil && endedItself(exit) && (isNews || isFailure) {
-			file, ok := s.fatalFile(exit)
-			if ok {
-				file.Linked = f.Linked || isFailure
-				list = append(list, file)
-			} else {
-				f.Details = s.lastActs(exit)
-			}
-			s.addEnding(&f, exit)
+		gaveUp := exit != nil && endedItself(exit)
+		if gaveUp && (f.Linked || isFailure) {
+			exits = append(exits, exit)
+		}
+		if gaveUp && isNews {
+			f.Details = append(s.lastActs(exit), s.history(exit)...)
+			f.Stacks = addStacks(nil, []*event.Event{exit})
 		}
 		if isNews {
 			list = append(list, f)
 		}
 	}
-	return list
+	return list, exits
 }
 
 // changesOf returns the Boot and Exit events of a host up to the failure. That of a panic comes a little later.
@@ -129,7 +127,7 @@ func (s *scene) misses(host string) []*event.Event {
 	return filter(s.past, func(p *event.Event) bool { return p.To == host && p.At >= since && p.Dropped() })
 }
 
-// wasMissed reports whether a packet for a host was lost since its process has last ended or started.
+// wasMissed reports whether the last packet for a port of a host was lost.
 func (s *scene) wasMissed(host string) bool {
 	p := lastOf(s.misses(host))
 	return p != nil && !slices.ContainsFunc(s.past, func(e *event.Event) bool {
@@ -137,38 +135,35 @@ func (s *scene) wasMissed(host string) bool {
 	})
 }
 
-// lastActs says where a process has ended by itself, and which file it had just used.
+// lastActs says where a process has ended by itself, what it has said, and which file it had just used.
 func (s *scene) lastActs(exit *event.Event) (lines []string) {
-	isQuoted := exit.Fate == event.Panicked && exit.Host == s.failure.Host && len(s.failure.Stack) > 0
-	if len(exit.Stack) > 0 && !isQuoted {
+	own := filter(life(s.run, exit), func(e *event.Event) bool { return e.Host == exit.Host })
+	isFailure := exit.Host == s.failure.Host // then that has the last words, or the stack of a panic
+	if len(exit.Stack) > 0 && (!isFailure || exit.Fate != event.Panicked) {
 		lines = append(lines, "it ended in "+report.CallChain(exit.Stack, frames))
 	}
-	own := filter(life(s.run, exit), func(e *event.Event) bool { return e.Go == exit.Go && exit.At-e.At < longWait })
-	if op := lastOf(filter(own, s.dataOf(exit.Host))); op != nil {
+	if reason := errlog.Reason(outputOf(own)); !isFailure && !strings.Contains(s.failure.Message, reason) {
+		lines = append(lines, "its last output: "+text.Shorten(reason, 200))
+	}
+	op := lastOf(filter(own, s.dataOf(exit.Host)))
+	if op != nil && op.Go == exit.Go && exit.At-op.At < longWait {
 		lines = append(lines, "its last file operation: "+withOutcome(doing(op), op))
 	}
 	return lines
 }
 
-// addEnding adds to a fact the last words of a process, and the latest kill or stop before it.
-func (s *scene) addEnding(f *report.Fact, exit *event.Event) {
-	events := filter(life(s.run, exit), func(e *event.Event) bool { return e.Host == exit.Host })
-	reason := errlog.Reason(outputOf(events))
-	if reason != "" && exit.Host != s.failure.Host && !strings.Contains(s.failure.Message, reason) {
-		f.Details = append(f.Details, "its last output: "+text.Shorten(reason, 200))
-	}
-	earlier := filter(s.past, func(e *event.Event) bool {
-		return isExit(e) && e.Host == exit.Host && e.At <= events[0].At && e != exit
-	})
-	sound := lastOf(filter(earlier, func(e *event.Event) bool { return !endedItself(e) }))
-	switch n := len(earlier) - 1 - slices.Index(earlier, sound); {
-	case sound == nil:
-	case n == 0:
-		f.Details = append(f.Details, "the process before it "+s.ending(sound))
+// history returns a line about the latest kill or stop before an exit, if there was one.
+func (s *scene) history(exit *event.Event) []string {
+	earlier := filter(s.past, func(e *event.Event) bool { return isExit(e) && e.Host == exit.Host && e.At < exit.At })
+	stop := lastOf(filter(earlier, func(e *event.Event) bool { return !endedItself(e) }))
+	switch since := len(earlier) - slices.Index(earlier, stop); {
+	case stop == nil:
+		return nil
+	case since == 1:
+		return []string{"the process before it " + s.ending(stop)}
 	default:
-		f.Details = append(f.Details, fmt.Sprintf("that has happened %d times since a process %s", n+1, s.ending(sound)))
+		return []string{fmt.Sprintf("%d have ended by themselves since one %s", since, s.ending(stop))}
 	}
-	f.Stacks = addStacks(nil, []*event.Event{exit})
 }
 
 func withOutcome(description string, e *event.Event) string {

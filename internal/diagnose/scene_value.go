@@ -43,28 +43,35 @@ func (s *scene) wayOf(t *trail) report.Fact {
 		}
 		return f
 	}
-	latest, sequel := lastOf(t.carriers), ""
 	d, departs := s.departureOf(t)
 	switch {
-	case departs && d.repeats != nil:
+	case !departs:
+		f.Text, f.Events = s.lastStep(t, lastOf(t.carriers))
+	case d.repeats != nil:
 		f.Text = fmt.Sprintf("%s %s %s%s.", value, went(d.repeats[0]), times(len(d.repeats)), d.contrast())
 		if fate, events := s.fateOf(d.repeats[0], t); fate != "" {
 			f.Text += " The first time, " + fate + "."
 			f.Events = events
 		}
 		f.Events = append(f.Events, d.repeats[:2]...)
-	case departs:
-		latest = d.from
-		sequel = fmt.Sprintf(" %s then %s; this one was not seen to.", d.others(), went(d.example))
-		fallthrough
 	default:
-		fate, events := s.fateOf(latest, t)
-		f.Text = strings.TrimSuffix(fmt.Sprintf("%s %s; %s", value, went(latest), fate), "; ") + "." + sequel
-		f.Events = slices.Concat([]*event.Event{latest}, events, s.outputAfter(latest))
+		f.Text, f.Events = s.lastStep(t, d.from)
+		f.Text += fmt.Sprintf(" %s then %s; this one was not seen to.", d.others(), went(d.example))
+		f.Missed = d.example
 	}
 	f.Linked = departs || t.mention != nil
 	s.addWay(&f, t)
 	return f
+}
+
+// lastStep returns a sentence about a carrier and what became of it, and the events that show that.
+func (s *scene) lastStep(t *trail, e *event.Event) (string, []*event.Event) {
+	sentence := t.subject() + " " + went(e)
+	fate, events := s.fateOf(e, t)
+	if fate != "" {
+		sentence += "; " + fate
+	}
+	return sentence + ".", slices.Concat([]*event.Event{e}, events, s.outputAfter(e))
 }
 
 // outputAfter returns the first lines that a host has written when a value had reached it.

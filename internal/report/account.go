@@ -27,6 +27,7 @@ type Fact struct {
 	Linked bool `json:"linked"`
 
 	Events []*event.Event `json:"-"` // that show it, most important first
+	Missed *event.Event   `json:"-"` // the step of another value that the text names, or nil
 }
 
 // A Subject classifies facts.
@@ -44,8 +45,11 @@ const (
 // explains nothing.
 func (f *Fact) IsAside() bool { return !f.Linked && f.Subject != ValueWay }
 
-// Hosts returns the hosts of a fact's events.
+// Hosts returns the hosts that a fact names.
 func (f *Fact) Hosts() (hosts []string) {
+	if f.Missed != nil {
+		hosts = append(hosts, f.Missed.To)
+	}
 	for _, e := range f.Events {
 		hosts = append(hosts, e.Host, e.To)
 	}

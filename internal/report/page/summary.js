@@ -55,8 +55,9 @@ const frame = s => html`<span title="${s.file}">  ${s.function?.split('/').pop()
 const stack = s => html`<pre class="note"><b>${s.title}</b>\n${s.frames?.map(frame)}</pre>`;
 
 function failure(f) {
+	const message = f.message.startsWith(summaryOfFailure) ? f.message.slice(summaryOfFailure.length).replace(/^\n/, '') : f.message;
 	return [
-		f.message !== summaryOfFailure && html`<pre>${highlight(f.message)}</pre>`,
+		message && html`<pre>${highlight(message)}</pre>`,
 		f.stack && html`<pre class="note">${f.stack.map(frame)}</pre>`,
 		f.detail && fold('Details', html`<pre>${f.detail}</pre>`),
 	];
@@ -139,7 +140,7 @@ function summary() {
 	const notice = (...body) => html`<div class="notice">${body}</div>`;
 	return html`<p class="note"><b title="${report.package}">${document.title}</b>
 			${report.ran > 1 && seeds.length > 0 && `· ${seeds.length} of ${report.ran} seeds failed this check`}${seeds.length > 1 && html`: <span title="${seeds.join(', ')}">${listed}</span>`}</p>
-		<h1 class="${summaryOfFailure.length > 130 && 'long'}">${shorten(summaryOfFailure, 300)}</h1>
+		<h1 class="${summaryOfFailure.length > 130 && 'long'}">${summaryOfFailure}</h1>
 		${gist.map(line => html`<p class="gist">${highlight(line)}</p>`)}
 		${timeline?.truncated && notice('The run had too many events. Its later messages, file operations and output may be missing.')}
 		<div class="columns"><div>

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -75,7 +76,7 @@ func newTimeline(d *report.Diagnosis) *timeline {
 	}
 	find := func(events ...*event.Event) (rows []int) {
 		for _, e := range events {
-			if i, ok := index[e]; ok { // a truncated run may lack it
+			if i, ok := index[e]; ok && !slices.Contains(rows, i) { // a truncated run may lack it
 				rows = append(rows, i)
 			}
 		}

@@ -275,8 +275,8 @@ func init() {
 	})
 	seen("stale-cache", scenario{body: staleCache(false), want: []string{"value-1 went from replica to client", "replica already had the newer value-2"}})
 	seen("stale-replica", scenario{body: staleCache(true), want: []string{"the newer value-2 was not seen to reach replica"}})
-	seen("fatal-file", scenario{body: tornFile(true), want: []string{"\n        api ended after …state…; a power loss had …@writesState"}})
-	seen("harmless-file", scenario{body: tornFile(false), want: []string{"possibly unrelated: At …, api was …state…; a power loss had"}, not: []string{"api ended after"}})
+	seen("fatal-file", scenario{body: tornFile(true), want: []string{"\n        At …, api was …state…; earlier, a power loss …@writesState"}})
+	seen("harmless-file", scenario{body: tornFile(false), want: []string{"possibly unrelated: At …, api was …state…; earlier, a power loss"}})
 
 	child.Tests["worth"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
