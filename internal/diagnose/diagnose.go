@@ -233,7 +233,7 @@ func (q *inquiry) recordMinimized() error {
 // recordAttempt adds to the minimized run the goroutines during its failing attempt, whose time was unknown before.
 func (q *inquiry) recordAttempt() {
 	mayHaveWaited := q.failure.Kind == event.TimedOut || q.failure.Kind == event.FailedCheck
-	if !mayHaveWaited || q.failure.Goroutine != 0 {
+	if !mayHaveWaited || q.final().find(q.failure.Goroutine) != nil {
 		return
 	}
 	in := trial.Input{Plan: new(q.search.Plan()), Scenario: q.search.Scenario()}

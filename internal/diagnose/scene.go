@@ -75,6 +75,11 @@ func (s *scene) waiting() bool {
 	return s.failure.Kind == event.TimedOut || s.failure.Kind == event.Hang
 }
 
+// hasArrived reports whether a message was delivered by the time of the failure.
+func (s *scene) hasArrived(e *event.Event) bool {
+	return e.Fate == event.Delivered && e.End <= s.failure.At
+}
+
 // hasValue reports whether an event has carried a value that the failure names.
 func (s *scene) hasValue(e *event.Event) bool {
 	return slices.ContainsFunc(s.trails, func(t *trail) bool { return slices.Contains(t.carriers, e) })

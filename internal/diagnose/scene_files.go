@@ -3,65 +3,50 @@ package diagnose
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/report"
 )
 
-// fileFacts returns one file that was read after a fault had touched it: one that the failure names, one over
-// which a process has ended, or else the latest. An installed server expects its losses.
-func (s *scene) fileFacts(exits []*event.Event) []report.Fact {
-	const most = 20 // files, since each takes a pass over the events
-	inputs := s.fileInputs()
-	linked := filter(inputs, func(e *event.Event) bool { return names(s.failure.Message, e) })
+// fileFacts returns the files that were read after a fault had touched them: one that the failure names, or the last
+// words of a process that has given up, or else the latest few. An installed server expects its losses.
+func (s *scene) fileFacts(exits []*event.Event) (list []report.Fact) {
+	const searched, shown = 20, 2 // each takes a pass over the events
+	words := map[string]string{}
 	for _, exit := range exits {
-		linked = append(linked, s.fatalInputs(exit)...)
+		words[exit.Host] = exit.Text + " " + s.lastWords(exit)
 	}
-	readers := slices.Concat(linked, filter(inputs, func(e *event.Event) bool { return !slices.Contains(s.run.Installed, e.Host) }))
-	var found []report.Fact
-	for i, reader := range readers[:min(len(readers), most)] {
-		if f, ok := s.mishapOf(reader); ok {
-			f.Linked = i < len(linked)
-			found = append(found, f)
+	inputs := s.fileInputs()
+	named := filter(inputs, func(e *event.Event) bool { return names(s.failure.Message+" "+words[e.Host], e) })
+	readers := slices.Concat(named, filter(inputs, func(e *event.Event) bool { return !slices.Contains(s.run.Installed, e.Host) }))
+	for i, reader := range readers[:min(len(readers), searched)] {
+		f, ok := s.mishapOf(reader)
+		if ok && i < len(named) {
+			f.Linked = true
+			return []report.Fact{f}
+		} else if ok {
+			list = append(list, f)
 		}
 	}
 	// Any kill of a busy process follows a write.
-	rank := func(f report.Fact) int { return 2*unless(f.Linked) + unless(!isKill(f.Events[0])) }
-	slices.SortStableFunc(found, func(a, b report.Fact) int { return rank(a) - rank(b) })
-	return found[:min(len(found), 1)]
+	slices.SortStableFunc(list, func(a, b report.Fact) int { return unless(!isKill(a.Events[0])) - unless(!isKill(b.Events[0])) })
+	return list[:min(len(list), shown)]
 }
 
 // fileInputs returns the last input from each file, the latest first.
 func (s *scene) fileInputs() (list []*event.Event) {
 	seen := map[[2]string]bool{}
 	for _, e := range slices.Backward(s.past) {
-		if file := [2]string{e.Host, e.File}; isFileInput(e) && e.Op != event.List && !seen[file] {
+		if file := [2]string{e.Host, e.File}; isFileInput(e) && !seen[file] {
 			seen[file] = true
 			list = append(list, e)
 		}
 	}
 	return list
-}
-
-// fatalInputs returns the inputs over which a process may have ended: from a file that its last words name,
-// and its very last one, unless that came from the network.
-func (s *scene) fatalInputs(exit *event.Event) []*event.Event {
-	events := life(s.run, exit)
-	own := filter(events, func(e *event.Event) bool { return e.Host == exit.Host })
-	words := exit.Text + " " + errlog.Reason(outputOf(own))
-	named := last(filter(own, func(e *event.Event) bool { return isFileInput(e) && names(words, e) }), 1)
-	isData := s.dataOf(exit.Host)
-	inputs := filter(events, func(e *event.Event) bool {
-		if e.To == exit.Host {
-			return e.Kind == event.Packet && e.Fate == event.Delivered && e.End <= exit.At
-		}
-		return e.Go == exit.Go && isFileInput(e) && isData(e) && exit.At-e.At < longWait
-	})
-	return append(named, filter(last(inputs, 1), isFileInput)...)
 }
 
 // dataOf returns a test for the operations in the directories that a host has changed. Others are mostly those of
@@ -73,12 +58,12 @@ func (s *scene) dataOf(host string) func(*event.Event) bool {
 			changed[path.Dir(e.File)] = true
 		}
 	}
-	return func(e *event.Event) bool { return e.File != "" && (changed[e.File] || changed[path.Dir(e.File)]) }
+	return func(e *event.Event) bool { return e.Host == host && e.File != "" && changed[path.Dir(e.File)] }
 }
 
 // isFileInput reports whether a process has learned something from a file operation.
 func isFileInput(e *event.Event) bool {
-	return e.Kind == event.File && (e.Op == event.Read || e.Op == event.List || e.Fate == event.Failed || e.Op == event.Open && !e.WriteOnly)
+	return e.Kind == event.File && (e.Op == event.Read || e.Fate == event.Failed)
 }
 
 // mishapOf returns the latest thing that went wrong with a file before it was read.
@@ -90,17 +75,16 @@ func (s *scene) mishapOf(reader *event.Event) (report.Fact, bool) {
 			continue
 		}
 		isSame := e.File == reader.File || e.NewFile == reader.File || e.Inode == reader.Inode && e.Inode != 0
-		inListing := reader.Op == event.List && path.Dir(e.File) == reader.File
 		switch {
 		case e.Kind == event.Exit && isKill(e):
 			kill = e
-		case !isSame && !inListing:
+		case !isSame:
 		case e.Kind == event.Loss || e.Kind == event.Name:
 			l := loss{change: e, origin: findOrigin(e, before[:i])}
 			return fileFact(reader, e, l.origin, "earlier, a power loss "+l.String()), true
 		case e.Kind == event.Damage:
 			return fileFact(reader, e, nil, "earlier, the disk corrupted it"), true
-		case isDiskError(e):
+		case isDiskError(e) && e.Kind != event.Sync: // that does its damage in a power loss
 			return fileFact(reader, e, e, "earlier, "+withOutcome(doing(e), e)), true
 		case e.Mutates() && e.Kind != event.Sync && kill != nil && kill.At-e.At < prompt:
 			return fileFact(reader, kill, e, fmt.Sprintf("an earlier process %s right after %s", kill.Text, doing(e))), true
@@ -116,7 +100,7 @@ func (s *scene) mishapOf(reader *event.Event) (report.Fact, bool) {
 
 // fileFact describes an input, the fault before it, and the operation that the fault has hit, which may be nil.
 func fileFact(reader, fault, origin *event.Event, mishap string) report.Fact {
-	input := gerunds[reader.Op] + " " + reader.Files()
+	input := gerunds[reader.Op] + " " + reader.File
 	if reader.Error != "" {
 		input += " (" + reader.Error + ")"
 	}
@@ -133,12 +117,16 @@ func fileFact(reader, fault, origin *event.Event, mishap string) report.Fact {
 	return f
 }
 
-// names reports whether a message names the file of an event. A name without a digit or an extension may be an
-// ordinary word.
+// names reports whether a message has the path of an event's file, or the end of that. A name without a digit or
+// an extension may be an ordinary word.
 func names(message string, e *event.Event) bool {
-	name := path.Base(e.File)
-	if !strings.ContainsAny(name, ".0123456789") {
-		return strings.Contains(message, e.File)
+	if !strings.Contains(message, path.Base(e.File)) {
+		return false
 	}
-	return strings.Contains(message, name) && slices.Contains(event.Words(message), name)
+	return slices.ContainsFunc(pathWord.FindAllString(message, -1), func(word string) bool {
+		word = strings.TrimRight(word, ".")
+		return strings.HasSuffix(e.File, path.Join("/", word)) && strings.ContainsAny(word, "/.0123456789")
+	})
 }
+
+var pathWord = regexp.MustCompile(`[\pL\d_./-]+`)

@@ -75,6 +75,7 @@ func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool)
 		f.Text = fmt.Sprintf("%s is not running: its last process %s.", host, s.ending(exit))
 	case len(closed) > 0:
 		f.Text = fmt.Sprintf("%s has run since %s, but does not listen on port %s.", host, text.Seconds(latest.At), text.List(closed))
+		f.Details = s.lastFile(host, s.past)
 	case exit != nil && hasFailed(exit) && s.failure.At-latest.At < max(s.failure.Waited, longWait):
 		f.Text = fmt.Sprintf("%s has been restarted: its previous process %s.", host, s.ending(exit))
 	default:
@@ -137,19 +138,24 @@ func (s *scene) wasMissed(host string) bool {
 
 // lastActs says where a process has ended by itself, what it has said, and which file it had just used.
 func (s *scene) lastActs(exit *event.Event) (lines []string) {
-	own := filter(life(s.run, exit), func(e *event.Event) bool { return e.Host == exit.Host })
 	isFailure := exit.Host == s.failure.Host // then that has the last words, or the stack of a panic
 	if len(exit.Stack) > 0 && (!isFailure || exit.Fate != event.Panicked) {
 		lines = append(lines, "it ended in "+report.CallChain(exit.Stack, frames))
 	}
-	if reason := errlog.Reason(outputOf(own)); !isFailure && !strings.Contains(s.failure.Message, reason) {
+	if reason := s.lastWords(exit); !isFailure && !strings.Contains(s.failure.Message, reason) {
 		lines = append(lines, "its last output: "+text.Shorten(reason, 200))
 	}
-	op := lastOf(filter(own, s.dataOf(exit.Host)))
-	if op != nil && op.Go == exit.Go && exit.At-op.At < longWait {
-		lines = append(lines, "its last file operation: "+withOutcome(doing(op), op))
+	return append(lines, s.lastFile(exit.Host, life(s.run, exit))...)
+}
+
+// lastFile returns a line about the file that a host has used just before the end of some events, if any.
+func (s *scene) lastFile(host string, events []*event.Event) []string {
+	const recent = 5 * time.Second // a loop may sleep for that long
+	op := lastOf(filter(events, s.dataOf(host)))
+	if op == nil || lastOf(events).At-op.At > recent {
+		return nil
 	}
-	return lines
+	return []string{"its last file operation: " + withOutcome(doing(op), op)}
 }
 
 // history returns a line about the latest kill or stop before an exit, if there was one.
@@ -173,12 +179,13 @@ func withOutcome(description string, e *event.Event) string {
 	return description + ": " + e.Outcome()
 }
 
-// outputOf returns the lines that a host has written among some events.
-func outputOf(events []*event.Event) (lines []string) {
-	for _, e := range events {
-		if e.FD != 0 {
+// lastWords returns what the output of a process says about its exit.
+func (s *scene) lastWords(exit *event.Event) string {
+	var lines []string
+	for _, e := range life(s.run, exit) {
+		if e.Host == exit.Host && e.FD != 0 {
 			lines = append(lines, e.Text)
 		}
 	}
-	return lines
+	return errlog.Reason(lines)
 }

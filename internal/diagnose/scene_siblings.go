@@ -59,6 +59,7 @@ func (s *scene) siblingsOf(t *trail) (list []*trail) {
 type departure struct {
 	example   *event.Event   // of a sibling that has taken the missed step
 	from      *event.Event   // the value's own carrier, after which it has missed that
+	longest   time.Duration  // that siblings have taken for that step
 	repeats   []*event.Event // the carriers of the repeated step
 	agree, of int            // siblings
 }
@@ -117,16 +118,19 @@ func (t *trail) missedSteps(siblings []*trail, now time.Duration) (list []depart
 				missed[key] = &departure{example: e, from: from, of: len(siblings)}
 			}
 			missed[key].agree++
+			missed[key].longest = max(missed[key].longest, e.At-previous.At)
 		}
 	}
 	for _, key := range order {
 		d := missed[key]
-		if !kinds[key.how] || 4*d.agree > 3*d.of {
+		if !kinds[key.how] || nearlyAll(d.agree, d.of) {
 			list = append(list, *d)
 		}
 	}
 	return list
 }
+
+func nearlyAll(n, of int) bool { return 4*n > 3*of }
 
 // repeatedSteps returns the steps that the value has taken more than once.
 func (t *trail) repeatedSteps(siblings []*trail) (list []departure) {
@@ -141,9 +145,9 @@ func (t *trail) repeatedSteps(siblings []*trail) (list []departure) {
 	}
 	order, own := t.steps()
 	for _, key := range order {
-		// Without siblings, a response that has the value again may be that to any poll.
+		// A response that has the value again may be that to any read, unless nearly all others differ.
 		isRequest := own[key][0].IsMessage() && own[key][0].Request == nil
-		if len(own[key]) > 1 && (len(siblings) > 0 || isRequest) {
+		if len(own[key]) > 1 && (isRequest || nearlyAll(once[key], len(siblings))) {
 			list = append(list, departure{repeats: own[key], agree: once[key], of: len(siblings)})
 		}
 	}

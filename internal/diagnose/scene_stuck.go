@@ -70,25 +70,25 @@ func (s *scene) saysMore(c chain) bool {
 	isStillBlocked := later != nil && later.Blocked.Since == end.Blocked.Since
 	inLibrary := len(end.Stack) > 0 && !strings.HasSuffix(end.Stack[0].File, "_test.go")
 	hasTimedOut := leadsOn || end.request != nil || inLibrary && blockedFor(end.Event) >= longWait
-	return isStillBlocked || s.waitedInVain() && hasTimedOut
+	return f.Goroutine != 0 || isStillBlocked || s.waitedInVain() && hasTimedOut
 }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.
 func (s *scene) failingCall() (standstill, *event.Event) {
 	m := s.final()
 	switch {
-	case s.failure.Goroutine != 0:
+	case m.find(s.failure.Goroutine) != nil:
 		return m, m.find(s.failure.Goroutine)
 	case s.failure.Kind == event.Hang:
 		return m, m.hungTest()
 	}
 	m.waits = s.run.Attempt
 	call := m.find(s.run.Attempter)
-	if call == nil || call.Blocked.Idle || len(call.Stack) == 0 {
-		return m, nil
+	if call == nil || s.failure.Goroutine != 0 { // its process has been killed since
+		return m, call
 	}
 	hasTimedOut := blockedFor(call) >= longWait || s.waitedInVain() && blockedFor(call) >= prompt
-	if !hasTimedOut {
+	if !hasTimedOut || call.Blocked.Idle || len(call.Stack) == 0 {
 		return m, nil
 	}
 	return m, call
@@ -108,7 +108,7 @@ func (m standstill) hungTest() *event.Event {
 func (m standstill) startups() (list []*event.Event) {
 	for _, host := range m.run.Hosts {
 		main := firstOf(filter(m.waits, func(w *event.Event) bool { return w.Host == host && len(w.Stack) > 0 && !w.Blocked.Task }))
-		if main != nil && blockedFor(main) >= longWait && len(m.closedPorts(host)) > 0 {
+		if main != nil && len(m.closedPorts(host)) > 0 {
 			list = append(list, main)
 		}
 	}
@@ -231,11 +231,15 @@ func (s *scene) summary(c chain) string {
 	case len(c.cycle) > 1:
 		var places []string
 		for _, l := range c.cycle {
-			if len(c.cycle) == 2 || l.Blocked.Locking() || holdsUp(l) {
-				places = append(places, report.CallChain(l.Stack, 1))
+			place := fmt.Sprintf("%s on %s", report.CallChain(l.Stack, 1), cmp.Or(l.Host, "the test"))
+			if len(c.cycle) == 2 || l.Blocked.Locking() || l.Blocked.Sending() {
+				places = append(places, place)
 			}
 		}
-		return fmt.Sprintf("%s is stuck: %s wait for each other.", host, text.List(places))
+		if len(places) == 1 {
+			return fmt.Sprintf("%s waits for goroutines that wait for it.", places[0])
+		}
+		return text.List(places) + " wait for each other."
 	case end.holder != nil:
 		return fmt.Sprintf("%s is stuck%s: it needs the lock that was taken at %s%s.", host, in(end.Stack), end.holder.Place(), s.holderFate(end.holder))
 	case end.tie == holds:
@@ -302,6 +306,8 @@ func (m standstill) describeLink(l, previous link) string {
 		line += " stopped soon after that arrived, and"
 	case reads:
 		line += " was the last to read from that connection, and"
+	case queues:
+		line += " needs a lock that it holds, and"
 	case precede:
 		line += " comes first, as a writer, and"
 	case first:

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/netip"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,37 +24,54 @@ type trail struct {
 	mention  *witness.Mention // nil unless an oracle has named it
 }
 
+const mostTrails = 6
+
 const (
 	shortValue = 5  // bytes below which a value occurs by chance in binary data
 	longNumber = 7  // digits from which a number is more likely an ID than a size
 	longValue  = 12 // bytes from which it is no part of another value
 )
 
-// findTrails follows the values that an oracle has named, or else the words of the failure that look like data.
-// A word that most messages have, such as the "v1" of a path, is no value.
+// findTrails follows the values that an oracle has named. If none can be, it tries the words of the failure.
 func (s *scene) findTrails() (list []*trail) {
-	const most, few = 6, 8
-	for _, m := range last(s.failure.Mentions, most) {
+	for _, m := range last(s.failure.Mentions, mostTrails) {
 		t := s.trailOf(m)
 		t.mention = &m
 		list = append(list, t)
 	}
-	if list != nil {
+	if slices.ContainsFunc(list, (*trail).exists) {
 		return list
 	}
+	if ofWords := s.trailsOfWords(); list == nil || slices.ContainsFunc(ofWords, (*trail).exists) {
+		return ofWords
+	}
+	return list
+}
+
+func (t *trail) exists() bool { return len(t.carriers) > 0 }
+
+// trailsOfWords follows the words of the failure that look like data. A word that most messages have, such as the
+// "v1" of a path, is no value.
+func (s *scene) trailsOfWords() (list []*trail) {
+	const few = 8
 	cargo := len(filter(s.past, s.mayCarry))
-	words := event.Words(strings.TrimPrefix(s.failure.Message, s.failure.Place.String()))
-	words = words[:min(len(words), 200)]
-	for i, word := range words {
-		// Where a message compares two states, the words that it repeats are those that agree.
+	message := strings.TrimPrefix(s.failure.Message, s.failure.Place.String())
+	if a, ok := event.ParseAssertion(message); ok {
+		message = a.Remark + " " + a.Error
+	}
+	words := event.Words(message)
+	// A message that lists many values has the odd one at either end.
+	for _, i := range fromBothEnds(len(words), 200) {
+		// Where it compares two states, the words that it repeats are those that agree.
+		word := words[i]
 		repeated := len(words) > 40 && slices.Contains(words[i+1:], word) || slices.Contains(words[:i], word)
-		if len(list) == most || repeated {
+		if len(list) == mostTrails || repeated {
 			continue
 		}
 		t := &trail{text: word}
 		if m, ok := s.labeled(words[max(i-1, 0)], word); ok {
 			t = s.trailOf(m)
-		} else if s.looksLikeData(word) {
+		} else if s.looksLikeData(word) && !s.isFile(word) {
 			t.carriers = s.carriersOf(word)
 		} else {
 			continue
@@ -64,6 +82,18 @@ func (s *scene) findTrails() (list []*trail) {
 		}
 	}
 	return list
+}
+
+// fromBothEnds returns some of the indexes below n: the first, the last, the second, and so on.
+func fromBothEnds(n, most int) (indexes []int) {
+	for i := range min(n, most) {
+		indexes = append(indexes, [2]int{i / 2, n - 1 - i/2}[i%2])
+	}
+	return indexes
+}
+
+func (s *scene) isFile(name string) bool {
+	return slices.ContainsFunc(s.past, func(e *event.Event) bool { return e.File != "" && path.Base(e.File) == name })
 }
 
 func (s *scene) looksLikeData(word string) bool {

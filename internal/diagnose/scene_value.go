@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -17,9 +18,10 @@ import (
 // value, but any other would have met the same.
 func (s *scene) valueFacts() (list []report.Fact) {
 	const most = 2
-	trails := s.trails[:min(len(s.trails), most)]
-	if len(s.failure.Mentions) > 0 {
-		trails = last(s.trails, most)
+	byOracle := len(s.trails) > 0 && s.trails[0].mention != nil
+	trails := s.trails
+	if byOracle {
+		trails = last(trails, most)
 	} else if cause.ShowsOutage(&s.failure) || s.failure.Kind == event.Leak || s.failure.Goroutine != 0 {
 		return nil
 	}
@@ -29,7 +31,10 @@ func (s *scene) valueFacts() (list []report.Fact) {
 	for _, t := range trails {
 		list = append(list, s.wayOf(t))
 	}
-	return list
+	if linked := filter(list, func(f report.Fact) bool { return f.Linked }); len(linked) > 0 {
+		list = linked
+	}
+	return list[:min(len(list), most)]
 }
 
 // wayOf says where a value went, and where its way differs from that of others.
@@ -46,45 +51,60 @@ func (s *scene) wayOf(t *trail) report.Fact {
 	d, departs := s.departureOf(t)
 	switch {
 	case !departs:
-		f.Text, f.Events = s.lastStep(t, lastOf(t.carriers))
+		f.Text, f.Events = s.lastStep(t, lastOf(t.carriers), s.failure.At)
 	case d.repeats != nil:
 		f.Text = fmt.Sprintf("%s %s %s%s.", value, went(d.repeats[0]), times(len(d.repeats)), d.contrast())
-		if fate, events := s.fateOf(d.repeats[0], t); fate != "" {
+		if fate, events := s.fateOf(d.repeats[0], t, d.repeats[1].At-d.repeats[0].At); fate != "" {
 			f.Text += " The first time, " + fate + "."
 			f.Events = events
 		}
 		f.Events = append(f.Events, d.repeats[:2]...)
 	default:
-		f.Text, f.Events = s.lastStep(t, d.from)
+		f.Text, f.Events = s.lastStep(t, d.from, 2*d.longest+prompt)
 		f.Text += fmt.Sprintf(" %s then %s; this one was not seen to.", d.others(), went(d.example))
 		f.Missed = d.example
+	}
+	if hosts := s.unreached(t); hosts != nil && f.Missed == nil {
+		f.Text += fmt.Sprintf(" It was not seen to reach %s.", text.List(hosts))
 	}
 	f.Linked = departs || t.mention != nil
 	s.addWay(&f, t)
 	return f
 }
 
+// unreached returns the hosts that the failure names, and that have never had a value which has passed between others.
+func (s *scene) unreached(t *trail) []string {
+	if !slices.ContainsFunc(t.carriers, (*event.Event).IsMessage) {
+		return nil
+	}
+	words := event.Words(text.FirstLine(s.failure.Text))
+	return filter(s.run.Hosts, func(host string) bool {
+		had := func(e *event.Event) bool { return e.Host == host || e.To == host && s.hasArrived(e) }
+		return slices.Contains(words, host) && !slices.ContainsFunc(t.carriers, had)
+	})
+}
+
 // lastStep returns a sentence about a carrier and what became of it, and the events that show that.
-func (s *scene) lastStep(t *trail, e *event.Event) (string, []*event.Event) {
+func (s *scene) lastStep(t *trail, e *event.Event, within time.Duration) (string, []*event.Event) {
 	sentence := t.subject() + " " + went(e)
-	fate, events := s.fateOf(e, t)
+	fate, events := s.fateOf(e, t, within)
 	if fate != "" {
 		sentence += "; " + fate
 	}
-	return sentence + ".", slices.Concat([]*event.Event{e}, events, s.outputAfter(e))
+	return sentence + ".", slices.Concat([]*event.Event{e}, events, s.sequelOf(e))
 }
 
-// outputAfter returns the first lines that a host has written when a value had reached it.
-func (s *scene) outputAfter(carrier *event.Event) []*event.Event {
+// sequelOf returns the first things that a host has sent or logged when a value had reached it.
+func (s *scene) sequelOf(carrier *event.Event) []*event.Event {
 	const most = 2
-	arrived := carrier.At
-	if carrier.IsMessage() {
-		arrived = carrier.End
+	if !carrier.IsMessage() || !s.hasArrived(carrier) {
+		return nil
 	}
-	lines := filter(s.past, func(e *event.Event) bool {
-		return e.FD != 0 && e.Host == holderOf(carrier) && arrived <= e.At && e.At < arrived+prompt
+	list := filter(s.past, func(e *event.Event) bool {
+		isSoon := carrier.End <= e.At && e.At < carrier.End+prompt
+		return isSoon && e.Host == carrier.To && (e.FD != 0 || e.IsMessage())
 	})
-	return lines[:min(len(lines), most)]
+	return list[:min(len(list), most)]
 }
 
 // subject returns the value for the start of a sentence.
@@ -167,8 +187,9 @@ func went(e *event.Event) string {
 	return fmt.Sprintf("went from %s to %s in %s", e.Host, cmp.Or(e.To, e.Dst), name(e))
 }
 
-// fateOf says what became of a carrier, or returns "", and the events that show it.
-func (s *scene) fateOf(e *event.Event, t *trail) (fate string, events []*event.Event) {
+// fateOf says what became of a carrier, or returns "", and the events that show it. The end of the
+// process that has received it counts only within some time.
+func (s *scene) fateOf(e *event.Event, t *trail, within time.Duration) (fate string, events []*event.Event) {
 	var parts []string
 	add := func(part string, shown *event.Event) {
 		parts = append(parts, part)
@@ -178,7 +199,7 @@ func (s *scene) fateOf(e *event.Event, t *trail) (fate string, events []*event.E
 	}
 	response := lastOf(filter(s.past, func(m *event.Event) bool { return m.Request == e }))
 	switch end := s.destroyerOf(e, t); {
-	case e.Dropped():
+	case e.IsMessage() && !s.hasArrived(e):
 		return "that was not delivered", nil
 	case e.Error != "":
 		return "that failed: " + e.Error, nil
@@ -186,20 +207,21 @@ func (s *scene) fateOf(e *event.Event, t *trail) (fate string, events []*event.E
 		return "that write was " + e.Outcome(), nil
 	case end != nil:
 		return fmt.Sprintf("that copy ended at %s: %s", text.Seconds(end.At), end.What()+at(end)), []*event.Event{end}
-	case response != nil && response.Fate != event.Delivered:
+	case response != nil && !s.hasArrived(response):
 		add("the response was not delivered", response)
 	case e.Query != nil && s.transactionFate(e) != "":
 		add(s.transactionFate(e), response)
 	case response != nil:
 		add(fmt.Sprintf("the response was %q", text.Shorten(response.Text, 60)), response)
 	case e.IsRequest:
-		add("there was no response", nil)
+		add(e.To+" did not respond", nil)
 	}
 	// Only a copy in memory ends with its process.
 	holder := holderOf(e)
 	exit := firstOf(filter(s.past, func(x *event.Event) bool { return x.Kind == event.Exit && x.Host == holder && x.At >= e.At }))
 	movedOn := exit != nil && slices.ContainsFunc(t.carriers, func(c *event.Event) bool { return c.Host == holder && c.At > exit.At })
-	if exit != nil && !movedOn && e.Kind != event.Write && e.Query == nil {
+	inMemory := e.Kind != event.Write && e.Query == nil
+	if inMemory && exit != nil && !movedOn && exit.At-e.At <= within {
 		add(fmt.Sprintf("%s later, that process of %s ended (%s)", text.Span(exit.At-e.At), holder, text.Shorten(exit.Text, 60)), exit)
 	}
 	return strings.Join(parts, ", and "), events
@@ -235,15 +257,28 @@ func (s *scene) destroyerOf(write *event.Event, t *trail) *event.Event {
 	}))
 }
 
-// staleRead says whether the host that has returned one value of an oracle had seen the other, newer one.
+// staleRead says whether the host from which an old value has come back had seen the newer one.
 func (s *scene) staleRead(trails []*trail) (report.Fact, bool) {
-	if len(trails) != 2 || trails[0].mention == nil || len(trails[0].carriers) == 0 {
+	if len(trails) != 2 || !trails[0].exists() || !trails[1].exists() {
 		return report.Fact{}, false
 	}
-	newer, stale := trails[0], trails[1]
-	read := lastOf(filter(stale.carriers, func(e *event.Event) bool { return e.IsMessage() && e.At <= stale.mention.To }))
-	if read == nil || stale.mention.From >= newer.mention.From || read.At < newer.carriers[0].At {
+	stale, newer := trails[0], trails[1]
+	if newer.carriers[0].At < stale.carriers[0].At {
+		stale, newer = newer, stale
+	}
+	until := s.failure.At
+	if stale.mention != nil {
+		until = stale.mention.To
+	}
+	late := filter(stale.carriers, func(e *event.Event) bool { return e.IsMessage() && newer.carriers[0].At < e.At && e.At <= until })
+	read := lastOf(late)
+	if read == nil || stale.mention == nil && read.Request == nil { // without an oracle, only a response shows a read
 		return report.Fact{}, false
+	}
+	for _, e := range slices.Backward(late) { // its sender may only have passed it on
+		if e.To == read.Host && e.Request != nil && e.At < read.At && read.At-e.End < prompt {
+			read = e
+		}
 	}
 	f := report.Fact{Subject: report.ValueWay, Linked: true, Events: []*event.Event{read}}
 	f.Text = fmt.Sprintf("%s %s at %s.", stale.subject(), went(read), text.Seconds(read.At))

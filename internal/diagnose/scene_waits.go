@@ -40,6 +40,7 @@ const (
 	serves             // it has blocked since the request arrived
 	reads              // it is the reader of the connection
 	precede            // it waits to write, which blocks later readers of the lock
+	queues             // it cannot finish, since the one that waits for a WaitGroup holds its lock
 )
 
 // follow returns the chain that starts at a goroutine.
@@ -47,7 +48,9 @@ func (m standstill) follow(e *event.Event) (c chain) {
 	for how := first; e != nil; {
 		if i := slices.IndexFunc(c.links, func(l link) bool { return l.Event == e }); i >= 0 {
 			// Any other wait may also end by a timer, or by a goroutine that has yet to use the channel.
-			if slices.ContainsFunc(c.links[i:], func(l link) bool { return l.Blocked.Locking() || l.Blocked.Sending() }) {
+			isFirm := slices.ContainsFunc(c.links[i:], func(l link) bool { return l.Blocked.Locking() || l.Blocked.Sending() })
+			isGuess := how == queues || c.links[len(c.links)-1].tie == queues
+			if isFirm && !isGuess {
 				c.cycle = c.links[i:]
 			}
 			break
@@ -81,6 +84,9 @@ func (m standstill) next(l *link) (*event.Event, tie) {
 		return m.pick(func(w *event.Event) bool { return w.Host == l.request.To && blockedSoonAfter(w, l.request.End) }), serves
 	case g.Socket != nil:
 		return nil, first
+	}
+	if e := m.pick(func(w *event.Event) bool { return l.Left > 0 && w.Blocked.Locking() && hasUser(w, l.Go) }); e != nil {
+		return e, queues
 	}
 	if e := m.pick(func(w *event.Event) bool { return hasUser(l.Event, w.Go) && w.Line != l.Line }); e != nil {
 		return e, shares
@@ -143,7 +149,8 @@ func isIdle(g *event.Goroutine) bool {
 		return false
 	}
 	listens := g.Socket != nil && g.Socket.Serves
-	inLoop := g.Usual || g.Rhythm.Longest > 0 && g.Socket == nil
+	retries := g.Socket != nil || g.Task && inCall(g) // a client comes back too
+	inLoop := g.Usual || g.Rhythm.Longest > 0 && !retries
 	return len(g.Stack) == 0 || g.Idle || listens || inLoop
 }
 

@@ -14,9 +14,9 @@ func TestPlaceNamesTheUsersCaller(t *testing.T) {
 		stack []event.Frame
 		want  string
 	}{
-		{[]event.Frame{read}, "driver.read at read.go:1"},
-		{[]event.Frame{read, query}, "driver.read at read.go:1 (from query.go:2)"},
-		{[]event.Frame{read, query, own}, "driver.read at read.go:1 (from order_test.go:3)"},
+		{[]event.Frame{read}, "driver.read at example.com/driver/read.go:1"},
+		{[]event.Frame{read, query}, "driver.read at example.com/driver/read.go:1 (from example.com/driver/query.go:2)"},
+		{[]event.Frame{read, query, own}, "driver.read at example.com/driver/read.go:1 (from order_test.go:3)"},
 	} {
 		if got := placeOf(c.stack); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)

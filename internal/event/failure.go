@@ -67,7 +67,7 @@ type Failure struct {
 	// Reporter is the number of the goroutine that has reported it, or 0.
 	Reporter uint32 `json:"-"`
 
-	// Attempt is the last try of what a check has waited for, if that has returned. See [Failure.LastAttempt].
+	// Attempt is the last try of what a check has waited for. See [Failure.LastAttempt].
 	Attempt Attempt `json:"-"`
 	// Mentions holds the values that a violation of an oracle is about.
 	Mentions []witness.Mention `json:"-"`

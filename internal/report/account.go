@@ -74,18 +74,33 @@ func (a *Account) Best() string {
 	return a.Facts[0].Text
 }
 
-// FactLines formats the facts for a terminal. Only the first ones have their details.
-func (a *Account) FactLines() (lines []string) {
-	const roomForDetails = 8
+// factLines formats the facts that are no asides. Only the first ones have their details.
+func (a *Account) factLines() (lines []string) {
 	for _, f := range a.Facts {
 		if !f.IsAside() {
-			lines = append(lines, text.OneLine(f.Text))
-		} else {
-			lines = append(lines, "possibly unrelated: "+text.OneLine(f.Text))
+			lines = f.appendTo(lines, "")
 		}
-		if len(lines) > roomForDetails {
-			continue
+	}
+	return lines
+}
+
+// asideLines formats the other facts. They have details only if nothing is linked to the failure.
+func (a *Account) asideLines() (lines []string) {
+	for _, f := range a.Facts {
+		if a.Best() != "" {
+			f.Details = nil
 		}
+		if f.IsAside() {
+			lines = f.appendTo(lines, "possibly unrelated: ")
+		}
+	}
+	return lines
+}
+
+func (f *Fact) appendTo(lines []string, prefix string) []string {
+	const roomForDetails = 6
+	lines = append(lines, prefix+text.OneLine(f.Text))
+	if len(lines) <= roomForDetails {
 		for _, detail := range f.Details {
 			lines = append(lines, "    "+text.OneLine(detail))
 		}
@@ -93,13 +108,13 @@ func (a *Account) FactLines() (lines []string) {
 	return lines
 }
 
-// Lines formats the facts, and at most so many rows of the timeline.
+// Lines formats the facts, with at most so many rows of the timeline.
 func (a *Account) Lines(rows int) []string {
-	lines := a.FactLines()
+	lines := a.factLines()
 	if a.followsValue() {
 		lines = append(lines, a.rows(rows)...)
 	}
-	return lines
+	return append(lines, a.asideLines()...)
 }
 
 func (a *Account) followsValue() bool {

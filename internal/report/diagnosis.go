@@ -205,14 +205,14 @@ func (d *Diagnosis) script() []string {
 
 func (d *Diagnosis) lines(n int, departures []string) []string {
 	const minRows, raceFrames = 4, 5
-	lines := d.FactLines()
+	lines := d.factLines()
 	if d.Minimized {
 		lines = slices.Insert(lines, 0, d.Subject()+":")
 	}
 	if d.Headline != d.Best() {
 		lines = append(lines, d.Headline)
 	}
-	n += len(d.FactLines()) // they take no room from the evidence
+	n += len(d.factLines()) // they take no room from the evidence
 	omitted := 0
 	for i, e := range d.Evidence {
 		// No other fact shows the test's inputs, what a program asked of its database, or what a power
@@ -248,6 +248,7 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 		lines = append(lines, "only in the failing run:")
 		lines = append(lines, departures...)
 	}
+	lines = append(lines, d.asideLines()...)
 	if d.Remark != "" {
 		lines = append(lines, d.Remark)
 	}

@@ -157,7 +157,7 @@ func (r *Report) block(row block) block {
 
 func logTitle(f event.Failure) string {
 	if f.Kind == event.TimedOut {
-		return "log up to the last progress, without repeated lines:\n"
+		return "log up to the last progress:\n"
 	}
 	return "log up to the failure:\n"
 }
@@ -331,8 +331,11 @@ func head(s string, n int) string {
 	return strings.Join(lines, "\n")
 }
 
-// tail returns the last n lines of s.
+// tail returns about the last n lines of s, and marks a cut.
 func tail(s string, n int) string {
 	lines := strings.Split(strings.TrimSuffix(s, "\n"), "\n")
-	return strings.Join(lines[max(0, len(lines)-n):], "\n")
+	if len(lines) > n {
+		lines = append([]string{"…"}, lines[len(lines)-n+1:]...)
+	}
+	return strings.Join(lines, "\n")
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,6 +27,9 @@ func (a *Account) rows(n int) (rows []string) {
 			return "fails"
 		case event.Log: // it also has the room of the source line
 			return text.Shorten(errlog.Quote(text.FirstLine(e.Text)), 90)
+		}
+		if e.Session != nil && e.Role != event.Rejection { // a tag such as "SELECT 1" looks like a statement
+			return strings.TrimSuffix("result: "+text.Shorten(e.Text, 56)+": "+e.Outcome(), ": ")
 		}
 		return strings.TrimSuffix(e.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
 	}
@@ -60,7 +64,7 @@ func (a *Account) rows(n int) (rows []string) {
 		who, what = max(who, len(r.Who())), max(what, min(utf8.RuneCountInString(r.label), 72))
 	}
 	for _, r := range list {
-		line := fmt.Sprintf("%13s  %-*s  %-*s  %s", text.Seconds(r.at), who, r.Who(), what, r.label, r.Place())
+		line := fmt.Sprintf("%13s  %-*s  %-*s  %s", text.Seconds(r.at), who, r.Who(), what, r.label, cmp.Or(r.Via, r.Place()))
 		rows = append(rows, text.OneLine(strings.TrimRight(line, " ")))
 	}
 	return rows

@@ -54,6 +54,7 @@ func (ws *waits) blame(f event.Failure, goroutine uint32, waits []sched.Wait) ev
 	}
 	g := event.GoroutineOf(&waits[i], true)
 	f.Host, f.Stack, f.Goroutine, f.Locking = waits[i].Process, g.Stack, goroutine, g.Locking()
+	f.Attempt = event.Attempt{Goroutine: goroutine, Began: g.Since, Ended: ws.w.sw.Elapsed()}
 	f.Advice = workload.Advice(waits[i].Stack)
 	if h := ws.w.hosts.embedder(goroutine, opening); h != nil { // whichever check has noticed, this is the failure
 		f.Kind, f.Place, f.Name, f.Text = event.TimedOut, h.embedding().place, "open", ""

@@ -82,7 +82,8 @@ type operation struct {
 	Op
 	succeeded, failed int
 	lastError         string
-	late, hangs       bool // a known failure has said so
+	lastFailure       event.Attempt // the one with that error
+	late, hangs       bool          // a known failure has said so
 }
 
 // Add adds a workload that has yet to start. It is called in kernel context.
@@ -221,14 +222,16 @@ func (c *Clients) noSuccess() (f event.Failure, failed bool) {
 	}
 	var errs []string
 	var lastError string
+	var lastFailure event.Attempt
 	for _, op := range c.ops {
 		if op.failed > 0 {
-			lastError = op.lastError
+			lastError, lastFailure = op.lastError, op.lastFailure
 			errs = append(errs, fmt.Sprintf("%q failed %s, last with: %s", op.Name, text.Count(op.failed, "time"), op.lastError))
 		}
 	}
 	const name = "no operation succeeded"
 	f = c.failure(name, "%s: %s", name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
 	f.Kind, f.Text = event.FailedCheck, strings.TrimSuffix(name+": "+lastError, ": ")
+	f.Attempt = lastFailure
 	return f, true
 }

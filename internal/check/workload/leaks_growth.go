@@ -185,6 +185,7 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	c := l.workloads[0]
 	f := c.failure("", "operation %q no longer succeeds when NoLeaks repeats it: %s", c.ops[0].Name, c.ops[0].lastError)
 	f.Kind, f.Text = event.FailedCheck, c.ops[0].lastError
+	f.Attempt = c.ops[0].lastFailure
 	mayStayDown := slices.ContainsFunc(l.w.CheckedHosts(), Host.OnBadDisk)
 	sched.Leave()
 	if !mayStayDown && !l.failed {

@@ -92,9 +92,7 @@ func (c *Clients) failureOf(a *attempt, predicate string) event.Failure {
 	defer sched.Leave()
 	f := c.failure("", "operation %q %s", a.op.Name, predicate)
 	f.Text = a.failure
-	if a.ended {
-		f.Attempt = a.span
-	}
+	f.Attempt = a.span
 	if a.running() {
 		f = c.w.Blame(f, a.task.Goroutine())
 	}

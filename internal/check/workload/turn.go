@@ -147,7 +147,7 @@ type attempt struct {
 	ended      bool         // the operation has returned, or its goroutine has exited
 	succeeded  bool
 	problem    string
-	span       event.Attempt // complete once it has ended
+	span       event.Attempt // complete once its client has counted it as failed
 
 	// These say how its client has counted it, and do not change once perform has returned.
 	failed  bool
@@ -177,9 +177,13 @@ func (c *Clients) perform(t turn) *attempt {
 	} else if a.running() {
 		c.abandoned = append(c.abandoned, a)
 	}
+	if a.task != nil {
+		a.span.Goroutine, a.span.Ended = a.task.Goroutine(), w.sw.Elapsed()
+	}
 	c.noteError(a)
 	t.op.failed++
 	t.op.lastError = a.problem
+	t.op.lastFailure = a.span
 	c.h.Log(fmt.Sprintf("%v %d failed: %s", t, t.ID, a.problem))
 	return a
 }
@@ -219,7 +223,6 @@ func (c *Clients) launch(t turn, a *attempt) {
 func (c *Clients) ended(a *attempt) {
 	sched.Enter()
 	defer sched.Leave()
-	a.span.Goroutine, a.span.Ended = sched.CurrentGoroutine(), c.w.sw.Elapsed()
 	if a.ended = true; a.event != nil {
 		a.event.End = c.w.sw.Elapsed()
 	}

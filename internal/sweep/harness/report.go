@@ -5,6 +5,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -42,10 +43,10 @@ func logTail(o *trial.Outcome) string {
 	if f.Kind == event.TimedOut {
 		return o.Journal.Progress(sched.Epoch+int64(f.At), logLines)
 	}
-	if f.Kind == event.Panic { // the runtime goes on to print what the failure says
-		f.At--
+	repeatsFailure := func(line, next string) bool {
+		return errlog.IsStack(line, next) || f.Kind == event.Panic && strings.HasPrefix(line, "panic: ")
 	}
-	return o.Journal.Excerpt(sched.Epoch+int64(f.At), logLines, errlog.IsStack)
+	return o.Journal.Excerpt(sched.Epoch+int64(f.At), logLines, repeatsFailure)
 }
 
 func (rp *reporter) newReport(r *run) *report.Report {

@@ -11,9 +11,10 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"strconv"
+	"os/signal"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -63,7 +64,7 @@ func leakSender() { make(chan int) <- 1 } // @bystander
 func heldBehindChannel(w *dst.World) {
 	var mu sync.Mutex
 	sweep := make(chan int)
-	signal := func() {
+	notify := func() {
 		mu.Lock() // @takesLock
 		defer mu.Unlock()
 		sweep <- 1 // @signalsSweeper
@@ -79,15 +80,15 @@ func heldBehindChannel(w *dst.World) {
 			}
 		}()
 		go func() {
-			signal()
+			notify()
 			time.Sleep(time.Second / 2)
-			signal()
+			notify()
 		}()
 		go func() {
 			time.Sleep(time.Second / 4)
-			signal()
+			notify()
 		}()
-		return server(func(*http.Request, string) string { signal(); return "" })()
+		return server(func(*http.Request, string) string { notify(); return "" })()
 	}).WaitTCP(80)
 	time.Sleep(5 * time.Second)
 	untilItResponds(w)
@@ -194,12 +195,10 @@ func staleCache(lags bool) func(*dst.World) {
 	}
 }
 
-// tornFile has a server that cannot start after a power loss. It reads a harmless lost file, and then either
-// a file that it needs, or the response of a dependency.
-func tornFile(endsOverFile bool) func(*dst.World) {
+// tornFile has a server that cannot start after a power loss has damaged a file. Its error may name another one.
+func tornFile(blamed string) func(*dst.World) {
 	return func(w *dst.World) {
 		boots := 0
-		w.Host("db", server(func(*http.Request, string) string { return "no" })).WaitTCP(80)
 		api := w.Host("api", func() error {
 			if boots++; boots == 1 {
 				check(os.WriteFile("/state", []byte("1"), 0o600)) // @writesState
@@ -209,11 +208,7 @@ func tornFile(endsOverFile bool) func(*dst.World) {
 			if string(state) == "1" {
 				select {}
 			}
-			if endsOverFile {
-				_, err := strconv.Atoi(string(state))
-				return err
-			}
-			return errors.New("refused: " + must(call(context.Background(), "http://db/", "")))
+			return errors.New("cannot load " + blamed)
 		}).WaitTCP(80)
 		api.PowerLoss()
 		api.Restart()
@@ -227,7 +222,7 @@ func init() {
 		add(name, s)
 	}
 	seen("held-behind-channel", scenario{body: heldBehindChannel, want: []string{
-		"api is stuck: …(@signalsSweeper) and …(@sweeperLocks) wait for each other",
+		"…(@signalsSweeper) on api and …(@sweeperLocks) on api wait for each other",
 		`no response to "POST /" has come from api`, "took that lock at @takesLock", "possibly unrelated: api …@bystander",
 	}})
 	seen("stuck-loop", scenario{body: stuckLoop, want: []string{"\n        api has been blocked on sync.Cond.Wait …@neverReplies"}})
@@ -273,10 +268,76 @@ func init() {
 		body: relayed(0, func(id int) string { return strings.Repeat("o", id) }),
 		want: []string{"4 could not be followed"}, not: []string{"went from"},
 	})
+	seen("value-in-flight", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", server(nil)).WaitTCP(80)
+			w.Host("client").Do(func() {
+				conn := must(net.Dial("tcp", "api:80"))
+				w.Net().Cut("client", "api")
+				must(fmt.Fprint(conn, "GET /order-7 HTTP/1.1\r\nHost: api\r\n\r\n"))
+				w.Fatalf("api lacks order-7")
+			})
+		},
+		want: []string{"; that was not delivered. It was not seen to reach api."}, not: []string{"respond"},
+	})
+	seen("phrase-of-oracle", scenario{
+		body: func(w *dst.World) {
+			w.Host("a").Do(func() { check(os.WriteFile("/log", []byte("command-1 command-2"), 0o600)) })
+			m := oracle.NewMachine()
+			m.As("a").Apply(1, "command-1")
+			m.As("b").Apply(1, "command-2")
+		},
+		want: []string{"command-1 was written to /log on a"}, not: []string{"could not be followed"},
+	})
+	seen("never-succeeds", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", server(func(*http.Request, string) string { return <-make(chan string) })).WaitTCP(80) // @noSlot
+			op := dst.Op{Name: "get", Do: func(context.Context, dst.Call) error { return send("http://api/", "") }}
+			w.Host("client").Clients(dst.Workload{Until: 5 * time.Second}, op).Wait()
+		},
+		want: []string{"no operation succeeded…\n        api has been blocked on chan receive …@noSlot"},
+	})
+	seen("hung-stop", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", func() error {
+				var mu sync.Mutex
+				var flushes sync.WaitGroup
+				stop := make(chan os.Signal, 1)
+				signal.Notify(stop, syscall.SIGTERM)
+				<-stop
+				mu.Lock()
+				flushes.Go(func() { mu.Lock() }) // @flushLocks
+				flushes.Wait()
+				return nil
+			})
+			idle := dst.Op{Name: "idle", Do: func(context.Context, dst.Call) error { return nil }}
+			w.Host("client").Clients(dst.Workload{Until: time.Second, Checks: dst.Stops}, idle).Wait()
+		},
+		want: []string{"\n        api is stuck in …@flushLocks): it needs the lock"},
+	})
+	seen("odd-one-in-list", scenario{
+		body: func(w *dst.World) {
+			var stored []string
+			w.Host("store", server(func(_ *http.Request, body string) string { stored = append(stored, body); return "" })).WaitTCP(80)
+			w.Host("api", server(func(_ *http.Request, body string) string {
+				if body != "todo-3" {
+					check(send("http://store/put", body))
+				}
+				return ""
+			})).WaitTCP(80)
+			w.Host("client").Do(func() {
+				for i := range 30 {
+					check(send("http://api/add", fmt.Sprint("todo-", i)))
+				}
+			})
+			w.Failf("\n\tError Trace:\t/go1.26.0-0123456789abcdef/x.go:1\n\tError:      \t%q does not contain todo-3", stored)
+		},
+		want: []string{"\n        todo-3 went from client to api"}, not: []string{"could not be followed"},
+	})
 	seen("stale-cache", scenario{body: staleCache(false), want: []string{"value-1 went from replica to client", "replica already had the newer value-2"}})
 	seen("stale-replica", scenario{body: staleCache(true), want: []string{"the newer value-2 was not seen to reach replica"}})
-	seen("fatal-file", scenario{body: tornFile(true), want: []string{"\n        At …, api was …state…; earlier, a power loss …@writesState"}})
-	seen("harmless-file", scenario{body: tornFile(false), want: []string{"possibly unrelated: At …, api was …state…; earlier, a power loss"}})
+	seen("fatal-file", scenario{body: tornFile("/state"), want: []string{"\n        At …, api was …state…; earlier, a power loss …@writesState"}})
+	seen("harmless-file", scenario{body: tornFile("/orders/state"), want: []string{"possibly unrelated: At …, api was …state…; earlier, a power loss"}})
 
 	child.Tests["worth"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {

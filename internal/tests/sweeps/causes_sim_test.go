@@ -320,7 +320,8 @@ func TestRowNamesItsSavedFailure(t *testing.T) {
 	dir := t.TempDir()
 	child.RunIn(t, dir, "three checks", nil, diagnosed, "-dst.seed=1").Has(t)
 	r := child.RunIn(t, dir, "three checks", nil, diagnosed).Has(t, "regression case 1 failed")
-	matches(t, r, `^ +\d+ +kept=1 +causes_sim_test.go.* requires crash$`)
+	r.Has(t, "20 seeds have this cause", "faults: requires crash", "-dst.seeds=kept")
+	rowsOf(t, r, 1)
 }
 
 func TestEachCauseIsDiagnosed(t *testing.T) {
