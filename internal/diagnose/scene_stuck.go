@@ -307,7 +307,7 @@ func (m standstill) describeLink(l, previous link) string {
 	case reads:
 		line += " was the last to read from that connection, and"
 	case queues:
-		line += " needs a lock that it holds, and"
+		line += fmt.Sprintf(" needs a lock that goroutine %d holds, and", previous.Go)
 	case precede:
 		line += " comes first, as a writer, and"
 	case first:
