@@ -69,6 +69,8 @@ func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool)
 		return f, false
 	case latest == exit && exit.Fate == event.Exited && !isServer && !isFailing: // it has done its work
 		return f, false
+	case latest == exit && isFailing && !s.failure.EndsProcess(): // such as a test binary, which ends for having failed
+		return f, false
 	case latest == exit && isFailing && saysAll(changes):
 		return f, false
 	case latest == exit:
