@@ -107,10 +107,14 @@ func fileFact(reader, fault, origin *event.Event, mishap string) report.Fact {
 	f := report.Fact{Subject: report.FileState, Events: []*event.Event{fault, reader}}
 	f.Text = fmt.Sprintf("At %s, %s was %s; %s.", text.Seconds(reader.At), reader.Host, input, mishap)
 	if origin != nil && len(origin.Stack) > 0 {
-		f.Details = append(f.Details, "changed in "+report.CallChain(origin.Stack, frames))
+		verb := "changed"
+		if origin.Fate == event.Failed {
+			verb = "failed"
+		}
+		f.Details = append(f.Details, verb+" in "+report.CallChain(origin.Stack, frames))
 		f.Events = append(f.Events, origin)
 	}
-	if len(reader.Stack) > 0 {
+	if len(reader.Stack) > 0 && (origin == nil || !slices.Equal(origin.Stack, reader.Stack)) {
 		f.Details = append(f.Details, "read in "+report.CallChain(reader.Stack, frames))
 	}
 	f.Stacks = addStacks(nil, f.Events)
