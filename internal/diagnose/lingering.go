@@ -100,8 +100,8 @@ func (q *inquiry) stillLocking(f *event.Event) *statement {
 }
 
 // stillSent returns the last packet with data that the client of a broken connection has sent on it.
-func (q *inquiry) stillSent(f *event.Event) *event.Event {
-	return lastOf(filter(q.past, func(e *event.Event) bool {
+func (s *scene) stillSent(f *event.Event) *event.Event {
+	return lastOf(filter(s.past, func(e *event.Event) bool {
 		return f.Silence != nil && f.Silence.Client && e.Size > 0 && message(e).Dropped() && slices.Contains(e.HitBy, f) && message(e).Request == nil
 	}))
 }

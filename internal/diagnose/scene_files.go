@@ -21,7 +21,11 @@ func (s *scene) fileFacts(exits []*event.Event) (list []report.Fact) {
 		words[exit.Host] = exit.Text + " " + s.lastWords(exit)
 	}
 	inputs := s.fileInputs()
-	named := filter(inputs, func(e *event.Event) bool { return names(s.failure.Message+" "+words[e.Host], e) })
+	named := filter(inputs, func(e *event.Event) bool {
+		// The name of its last input counts even where it may be an ordinary word.
+		hasName := slices.Contains(strings.Fields(words[e.Host]), path.Base(e.File))
+		return names(s.failure.Message+" "+words[e.Host], e) || hasName && e == firstOf(filter(inputs, s.dataOf(e.Host)))
+	})
 	readers := slices.Concat(named, filter(inputs, func(e *event.Event) bool { return !slices.Contains(s.run.Installed, e.Host) }))
 	for i, reader := range readers[:min(len(readers), searched)] {
 		f, ok := s.mishapOf(reader)

@@ -123,7 +123,8 @@ func (m standstill) chains() (list []chain) {
 		g := w.Blocked
 		isLate := m.waitedInVain() && g.Suspicion() >= suspicious-1
 		isOld := blockedFor(w) >= longWait || m.failure.Kind == event.Hang
-		if isOld && !isIdle(g) && len(g.Stack) > 0 && !seen[w.Line] && (isOdd(g) || isLate) {
+		isStuck := !isIdle(g) && (isOdd(g) || isLate) || m.waitedInVain() && m.sentInVain(g) != nil
+		if isOld && isStuck && len(g.Stack) > 0 && !seen[w.Line] {
 			seen[w.Line] = true
 			list = append(list, m.follow(w))
 		}
@@ -276,6 +277,9 @@ func (l link) state(place string) string {
 		state = strings.Replace(state, "is", "has been", 1) + " for " + text.Span(d)
 	}
 	state += place
+	if g.Socket != nil && g.Socket.Fault != nil {
+		state += fmt.Sprintf("; at %s, %s", text.Seconds(g.Socket.Fault.At), g.Socket.Fault.Text)
+	}
 	isGone := !slices.ContainsFunc(l.For, func(u event.User) bool { return !u.Ended })
 	switch {
 	case l.request != nil && l.request.Fate != event.Delivered:

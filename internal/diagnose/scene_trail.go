@@ -54,10 +54,16 @@ func (t *trail) exists() bool { return len(t.carriers) > 0 }
 // "v1" of a path, is no value.
 func (s *scene) trailsOfWords() (list []*trail) {
 	const few = 8
-	cargo := len(filter(s.past, s.mayCarry))
+	most := max(few, len(filter(s.past, s.mayCarry))/4)
 	message := strings.TrimPrefix(s.failure.Message, s.failure.Place.String())
 	if a, ok := event.ParseAssertion(message); ok {
 		message = a.Remark + " " + a.Error
+	}
+	for _, phrase := range quotedPhrase.FindAllStringSubmatch(s.failure.Text, 2) {
+		t := &trail{text: phrase[1], carriers: s.carriersOf(phrase[1])}
+		if t.exists() && len(t.carriers) <= most {
+			list = append(list, t)
+		}
 	}
 	words := event.Words(message)
 	// A message that lists many values has the odd one at either end.
@@ -77,12 +83,15 @@ func (s *scene) trailsOfWords() (list []*trail) {
 			continue
 		}
 		isID := len(word) >= longValue && !s.failure.EndsProcess() // it is news if that cannot be followed
-		if n := len(t.carriers); (n > 0 || isID) && n <= max(few, cargo/4) {
+		if n := len(t.carriers); (n > 0 || isID) && n <= most {
 			list = append(list, t)
 		}
 	}
 	return list
 }
+
+// quotedPhrase matches a value of several words that the verb %q has printed.
+var quotedPhrase = regexp.MustCompile(`(?:^|\s)"([^"\s][^"]* [^"]*[^"\s])"`)
 
 // fromBothEnds returns some of the indexes below n: the first, the last, the second, and so on.
 func fromBothEnds(n, most int) (indexes []int) {

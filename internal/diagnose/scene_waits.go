@@ -71,6 +71,9 @@ func (m standstill) next(l *link) (*event.Event, tie) {
 	if isIdle(g) && l.tie == holds { // it has forgotten the lock
 		return nil, first
 	}
+	if l.request = m.sentInVain(g); l.request != nil {
+		return nil, first
+	}
 	if sent := m.lastSent(l.Event); sent != nil {
 		if !m.isAnswered(sent, l.At) {
 			l.request = sent
@@ -99,6 +102,17 @@ func (m standstill) next(l *link) (*event.Event, tie) {
 		isAsOld := blockedFor(l.Event)/2 <= blockedFor(w) && blockedFor(w) <= 2*blockedFor(l.Event)+instant
 		return w.Blocked.Parent == l.Go && isAsOld && !awaitsSignal
 	}), child
+}
+
+// sentInVain returns the last message that has been sent on a broken connection for which a goroutine waits, or nil.
+func (s *scene) sentInVain(g *event.Goroutine) *event.Event {
+	if g.Socket == nil || g.Socket.Fault == nil || g.Socket.Serves {
+		return nil
+	}
+	if packet := s.stillSent(g.Socket.Fault); packet != nil {
+		return message(packet)
+	}
+	return nil
 }
 
 // inCall reports whether a goroutine is blocked in a library, and not in the user's own code.

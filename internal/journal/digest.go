@@ -119,7 +119,7 @@ func (j *Journal) Progress(until int64, n int) string {
 	all = slices.DeleteFunc(all, func(e entry) bool { return e.At > until })
 	start := sched.Epoch
 	for _, e := range all {
-		if e.late != nil {
+		if e.late != nil && e.At < until {
 			start = e.At
 		}
 	}

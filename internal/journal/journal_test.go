@@ -61,3 +61,15 @@ func TestJournalIsBounded(t *testing.T) {
 }
 
 func noStacks(string, string) bool { return false }
+
+func TestNoteAtFailureIsNoProgress(t *testing.T) {
+	var j Journal
+	j.AddLate(sched.Epoch, "healed", nil)
+	for i := range int64(10) {
+		j.Add(sched.Epoch+i*1e9, "a", "retrying")
+	}
+	j.AddLate(sched.Epoch+10e9, "a check is left out", nil)
+	if got := j.Progress(sched.Epoch+10e9, 20); strings.Count(got, "retrying") != 1 {
+		t.Errorf("got\n%swant only the first retry", got)
+	}
+}

@@ -216,6 +216,25 @@ func tornFile(blamed string) func(*dst.World) {
 	}
 }
 
+// deadConnection has a client whose reader waits on a black-holed connection.
+func deadConnection(keepsSending bool) func(*dst.World) {
+	return func(w *dst.World) {
+		w.Host("api", server(func(*http.Request, string) string { return "" })).WaitTCP(80)
+		w.Host("client", func() error {
+			conn := must(net.Dial("tcp", "api:80"))
+			go func() { _, _ = io.Copy(io.Discard, conn) }() // @readsReplies
+			for i := 0; ; i++ {
+				if i < 3 || keepsSending {
+					must(fmt.Fprint(conn, "GET / HTTP/1.1\r\nHost: api\r\n\r\n"))
+				}
+				time.Sleep(time.Second)
+			}
+		})
+		w.At(w.Host("api").AfterResponse("GET /").Nth(3)).BlackHole()
+		w.Eventually("the client recovers", 10*time.Second, func() error { return errors.New("no response") })
+	}
+}
+
 func init() {
 	seen := func(name string, s scenario) {
 		s.budget = "0"
@@ -334,9 +353,26 @@ func init() {
 		},
 		want: []string{"\n        todo-3 went from client to api"}, not: []string{"could not be followed"},
 	})
+	seen("quoted-value", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", server(func(*http.Request, string) string { return "" })).WaitTCP(80)
+			w.Host("client").Do(func() {
+				for _, note := range []string{"buy milk", "buy tea", "buy tea"} {
+					check(send("http://api/add", note))
+				}
+			})
+			w.Fatalf("%q is listed twice", "buy tea")
+		},
+		want: []string{`buy tea went from client to api in "POST /add" twice`},
+	})
+	seen("dead-connection", scenario{body: deadConnection(true), want: []string{
+		"client has been blocked reading from api …@readsReplies…was black-holed; …has not reached api",
+	}})
+	seen("unused-connection", scenario{body: deadConnection(false), not: []string{"has not reached"}})
 	seen("stale-cache", scenario{body: staleCache(false), want: []string{"value-1 went from replica to client", "replica already had the newer value-2"}})
 	seen("stale-replica", scenario{body: staleCache(true), want: []string{"the newer value-2 was not seen to reach replica"}})
 	seen("fatal-file", scenario{body: tornFile("/state"), want: []string{"\n        At …, api was …state…; earlier, a power loss …@writesState"}})
+	seen("file-by-word", scenario{body: tornFile("the state file"), want: []string{"\n        At …, api was …state…; earlier, a power loss"}})
 	seen("harmless-file", scenario{body: tornFile("/orders/state"), want: []string{"possibly unrelated: At …, api was …state…; earlier, a power loss"}})
 
 	child.Tests["worth"] = func(t *testing.T) {
