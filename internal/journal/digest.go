@@ -116,10 +116,10 @@ func (j *Journal) Progress(until int64, n int) string {
 	for i := range j.lines {
 		all = append(all, j.entry(i))
 	}
-	all = slices.DeleteFunc(all, func(e entry) bool { return e.At > until })
+	all = slices.DeleteFunc(all, func(e entry) bool { return e.At > until || e.At == until && e.late != nil })
 	start := sched.Epoch
 	for _, e := range all {
-		if e.late != nil && e.At < until {
+		if e.late != nil {
 			start = e.At
 		}
 	}
