@@ -174,7 +174,7 @@ func (l *logLoad[C]) compare(m *Node, awaited []string) error {
 		return err
 	}
 	if err := l.model.CompareReplica(m.Name(), entries); err != nil {
-		err = fmt.Errorf("%w\n%s", err, l.describeOthers(m))
+		err = fmt.Errorf("%w\n%s", err, l.describeOthers(m, entries))
 		l.report(err)
 		return err
 	}
@@ -195,7 +195,7 @@ func (l *logLoad[C]) report(violation error) {
 }
 
 // describeOthers tells a loss on one replica from a loss on all.
-func (l *logLoad[C]) describeOthers(wrong *Node) string {
+func (l *logLoad[C]) describeOthers(wrong *Node, its []string) string {
 	var states []string
 	for _, m := range l.Nodes() {
 		if m == wrong {
@@ -204,10 +204,12 @@ func (l *logLoad[C]) describeOthers(wrong *Node) string {
 		switch entries, err := l.read(m); {
 		case err != nil:
 			states = append(states, m.Name()+" cannot be read")
-		case l.model.CompareReplica(m.Name(), entries) != nil:
-			states = append(states, fmt.Sprintf("%s is also wrong (%d entries)", m.Name(), len(entries)))
-		default:
+		case l.model.CompareReplica(m.Name(), entries) == nil:
 			states = append(states, fmt.Sprintf("%s is right so far (%d entries)", m.Name(), len(entries)))
+		case slices.Equal(entries[:min(len(entries), len(its))], its[:min(len(entries), len(its))]):
+			states = append(states, fmt.Sprintf("%s is also wrong (%d entries)", m.Name(), len(entries)))
+		default: // it may only contradict the wrong one
+			states = append(states, fmt.Sprintf("%s differs from %s (%d entries)", m.Name(), wrong.Name(), len(entries)))
 		}
 	}
 	return "other replicas: " + cmp.Or(strings.Join(states, ", "), "none")

@@ -292,10 +292,12 @@ func (a *audit[K]) missing() error {
 	case 0:
 		return nil
 	case 1:
-		return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present", subject{lost[0]})
+		return a.violation(a.requests[lost[0]], missingEffect, "%s was acknowledged, but is not present", subject{lost[0]})
 	}
-	return a.violation(a.requests[lost[0]], "missing effect", "%s was acknowledged, but is not present (%d are missing in all)", subject{lost[0]}, len(lost))
+	return a.violation(a.requests[lost[0]], missingEffect, "%s was acknowledged, but is not present (%d are missing in all)", subject{lost[0]}, len(lost))
 }
+
+const missingEffect = "missing effect"
 
 func (a *audit[K]) violation(requests []op, kind, format string, args ...any) error {
 	v := violation(slices.Clone(requests), len(requests), func(o *op) string {
@@ -313,7 +315,7 @@ func (a *audit[K]) violation(requests []op, kind, format string, args ...any) er
 			v.subjects = append(v.subjects, id.value)
 		}
 	}
-	v.guarantee = kind
+	v.guarantee, v.missing = kind, kind == missingEffect
 	v.headline = kind + ": " + fmt.Sprintf(format, args...)
 	return v
 }

@@ -23,6 +23,7 @@ type Violation struct {
 	headline  string // replaces the usual first line
 	guarantee string
 	subjects  []any // the IDs that the headline names, or nil if it is about the values of all operations
+	missing   bool  // they have been lost
 }
 
 // Guarantee returns the name of what was violated, such as "durability". dst gives each guarantee its own row
@@ -67,7 +68,7 @@ func (v *Violation) As(target any) bool {
 	for _, o := range v.core {
 		for _, value := range v.valuesOf(o) {
 			text := fmt.Sprint(value)
-			m := witness.Mention{Text: text, From: o.at, To: max(o.at, o.end)}
+			m := witness.Mention{Text: text, From: o.at, To: max(o.at, o.end), Missing: v.missing}
 			if i := slices.IndexFunc(*list, func(old witness.Mention) bool { return old.Text == text }); i >= 0 {
 				m.From = (*list)[i].From
 				*list = slices.Delete(*list, i, i+1)

@@ -76,7 +76,7 @@ func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool)
 	case latest == exit:
 		f.Text = fmt.Sprintf("%s is not running: its last process %s.", host, s.ending(exit))
 	case len(closed) > 0:
-		f.Text = fmt.Sprintf("%s has run since %s, but does not listen on port %s.", host, text.Seconds(latest.At), text.List(closed))
+		f.Text = fmt.Sprintf("%s has run since %s, but does not listen on port %s.", host, text.Seconds(latest.At), strings.Join(closed, " or "))
 		f.Details = s.lastFile(host, s.past)
 	case exit != nil && hasFailed(exit) && s.failure.At-latest.At < max(s.failure.Waited, longWait):
 		f.Text = fmt.Sprintf("%s has been restarted: its previous process %s.", host, s.ending(exit))

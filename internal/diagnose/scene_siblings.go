@@ -106,7 +106,7 @@ func (t *trail) missedSteps(siblings []*trail, now time.Duration) (list []depart
 		for _, key := range theirs {
 			e := carriers[key][0]
 			previous := lastOf(filter(sibling.carriers[:slices.Index(sibling.carriers, e)], func(p *event.Event) bool { return holderOf(p) == e.Host }))
-			if own[key] != nil || previous == nil {
+			if own[key] != nil || previous == nil || t.mayHaveTaken(e) {
 				continue
 			}
 			from := latest[sibling.stepOf(previous)]
@@ -130,10 +130,20 @@ func (t *trail) missedSteps(siblings []*trail, now time.Duration) (list []depart
 	return list
 }
 
+// mayHaveTaken reports whether the value has gone the way of a message in an unknown protocol, whose kind is a guess.
+func (t *trail) mayHaveTaken(m *event.Event) bool {
+	sameWay := func(e *event.Event) bool { return e.Host == m.Host && e.To == m.To && !e.Dropped() }
+	return isRaw(m) && slices.ContainsFunc(t.carriers, sameWay)
+}
+
 func nearlyAll(n, of int) bool { return 4*n > 3*of }
 
-// repeatedSteps returns the steps that the value has taken more than once.
+// repeatedSteps returns the kinds of messages that have carried the value more than once. Retries are common, and
+// do not explain a loss.
 func (t *trail) repeatedSteps(siblings []*trail) (list []departure) {
+	if t.mention != nil && t.mention.Missing {
+		return nil
+	}
 	once := map[step]int{}
 	for _, sibling := range siblings {
 		theirs, carriers := sibling.steps()
@@ -146,8 +156,8 @@ func (t *trail) repeatedSteps(siblings []*trail) (list []departure) {
 	order, own := t.steps()
 	for _, key := range order {
 		// A response that has the value again may be that to any read, unless nearly all others differ.
-		isRequest := own[key][0].IsMessage() && own[key][0].Request == nil
-		if len(own[key]) > 1 && (isRequest || nearlyAll(once[key], len(siblings))) {
+		isOdd := own[key][0].Request == nil || nearlyAll(once[key], len(siblings))
+		if len(own[key]) > 1 && own[key][0].IsMessage() && isOdd {
 			list = append(list, departure{repeats: own[key], agree: once[key], of: len(siblings)})
 		}
 	}

@@ -70,7 +70,8 @@ func (s *scene) saysMore(c chain) bool {
 	isStillBlocked := later != nil && later.Blocked.Since == end.Blocked.Since
 	inLibrary := len(end.Stack) > 0 && !strings.HasSuffix(end.Stack[0].File, "_test.go")
 	hasTimedOut := leadsOn || end.request != nil || inLibrary && blockedFor(end.Event) >= longWait
-	return f.Goroutine != 0 || isStillBlocked || s.waitedInVain() && hasTimedOut
+	canTimeOut := call.Left == 0 // a wait for a WaitGroup cannot
+	return f.Goroutine != 0 || isStillBlocked || s.waitedInVain() && hasTimedOut && canTimeOut
 }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.

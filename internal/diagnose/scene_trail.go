@@ -261,11 +261,13 @@ func (t *trail) stepOf(e *event.Event) step {
 		return step{e.Host, "output " + shape(e)}
 	case e.Request != nil:
 		return step{e.To, "response " + shape(e.Request)}
-	case e.Proto == "tcp" || e.Proto == "udp": // its text is a part of its data
+	case isRaw(e): // its text is a part of its data
 		return step{e.To, "sent at " + e.Line}
 	}
 	return step{e.To, shape(e)}
 }
+
+func isRaw(e *event.Event) bool { return e.Proto == "tcp" || e.Proto == "udp" }
 
 // steps returns the carriers of each step that the value has taken, in the order of the first ones.
 func (t *trail) steps() (order []step, carriers map[step][]*event.Event) {

@@ -84,6 +84,9 @@ func (e *Event) Place() string {
 func (e *Event) Files() string {
 	short := func(file string) string {
 		dir, name := path.Split(file)
+		if file == e.File && e.Suffix != "" {
+			return e.Suffix
+		}
 		if len(name) <= 4 || path.Base(e.File) == path.Base(e.NewFile) {
 			return path.Join(path.Base(dir), name)
 		}

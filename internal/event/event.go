@@ -115,6 +115,7 @@ type Event struct {
 	Op      Op     `json:"op,omitempty"`
 	File    string `json:"file,omitempty"`
 	NewFile string `json:"newFile,omitempty"` // of Rename and Link
+	Suffix  string `json:"-"`                 // the end of File that tells it from another with its name, if any
 	Off     int64  `json:"off,omitempty"`
 	Size    int    `json:"size,omitempty"`  // bytes sent, written, read or lost
 	Kept    int    `json:"kept,omitempty"`  // bytes of a Write, or the file's size, after a power loss

@@ -161,7 +161,7 @@ func TestObserveContent(t *testing.T) {
 		_ = unix.Flock(int(log.Fd()), unix.LOCK_EX)
 	}, `
 create /tmp/a #1
-write /tmp/a #1 0+5000 xxxxxxxx(256)
+write /tmp/a #1 0+5000 xxxxxxxx(5000)
 write /tmp/a #1 1+4 abcd(4)
 read /tmp/a #1 5000+0
 truncate /tmp/a #1 0+6

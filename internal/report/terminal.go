@@ -97,6 +97,9 @@ func (r *Report) block(row block) block {
 	b.add("", indent(r.detail()))
 	failures := r.Described()
 	b.add("", failures[0].Advice)
+	if r.Diagnosis == nil { // the facts are about the first failure
+		b = append(b, r.Explanation...)
+	}
 	shown := []event.Failure{failures[0]}
 	for _, f := range failures {
 		symptom := cause.Of(&f)
@@ -121,7 +124,7 @@ func (r *Report) block(row block) block {
 		default:
 			b.add("then: ", message)
 		}
-		if f.Kind == event.Panic {
+		if f.Kind == event.Panic && !slices.Equal(f.Stack, failures[0].Stack) {
 			b.add("", indent(stackLines(f)))
 		}
 	}
@@ -132,7 +135,9 @@ func (r *Report) block(row block) block {
 	if omitted > 0 {
 		b.add("and ", text.Count(omitted, "more failure"))
 	}
-	b = append(b, r.Explanation...)
+	if r.Diagnosis != nil {
+		b = append(b, r.Explanation...)
+	}
 	const leastRoom = 4
 	room := contextLines - len(r.Explanation) - strings.Count(r.detail(), "\n")
 	if r.Diagnosis == nil && room >= leastRoom {

@@ -59,6 +59,7 @@ type Conclusion struct {
 type Mention struct {
 	Text     string
 	From, To time.Duration // of the operations that had it
+	Missing  bool          // the violation is that it has been lost
 }
 
 // Mentions is the target with which [errors.As] takes them from a violation, in the order of their

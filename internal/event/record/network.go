@@ -148,4 +148,5 @@ func (r *Recorder) Finish() {
 	r.Run.Events = append(events, r.Run.Events...)
 	slices.SortStableFunc(r.Run.Events, func(a, b *event.Event) int { return cmp.Compare(a.At, b.At) })
 	r.Run.Head.End = r.world.Elapsed()
+	distinguishFiles(r.Run.Events)
 }

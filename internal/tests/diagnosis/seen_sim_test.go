@@ -369,6 +369,40 @@ func init() {
 		"client has been blocked reading from api …@readsReplies…was black-holed; …has not reached api",
 	}})
 	seen("unused-connection", scenario{body: deadConnection(false), not: []string{"has not reached"}})
+	seen("retried-and-lost", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", server(func(*http.Request, string) string { return "" })).WaitTCP(80)
+			effects := oracle.NewEffects[string](oracle.AtLeastOnce)
+			w.Host("client").Do(func() {
+				check(effects.Request("order-1", func() error {
+					return errors.Join(send("http://api/add", "order-1"), send("http://api/add", "order-1"))
+				}))
+			})
+			w.Fatalf("%v", effects.Compare(nil))
+		},
+		want: []string{"order-1 went from client to api"}, not: []string{"twice"},
+	})
+	seen("files-of-one-name", scenario{
+		body: func(w *dst.World) {
+			w.Host("api").Do(func() {
+				for _, dir := range []string{"/raft/msgs", "/stream/msgs", "/raft/msgs"} {
+					check(os.MkdirAll(dir, 0o700))
+					check(os.WriteFile(dir+"/first.blk", []byte("order-1"), 0o600))
+				}
+			})
+			w.Fatalf("order-1 is wrong")
+		},
+		want: []string{"to raft/msgs/first.blk", "to stream/msgs/first.blk"}, not: []string{"twice"},
+	})
+	seen("finished-wait", scenario{
+		body: func(w *dst.World) {
+			var calls sync.WaitGroup
+			calls.Go(func() { <-time.After(2 * time.Second) })
+			calls.Wait()
+			w.Fatalf("short reply: %v", io.ErrUnexpectedEOF)
+		},
+		not: []string{"blocked"},
+	})
 	seen("stale-cache", scenario{body: staleCache(false), want: []string{"value-1 went from replica to client", "replica already had the newer value-2"}})
 	seen("stale-replica", scenario{body: staleCache(true), want: []string{"the newer value-2 was not seen to reach replica"}})
 	seen("fatal-file", scenario{body: tornFile("/state"), want: []string{"\n        At …, api was …state…; earlier, a power loss …@writesState"}})

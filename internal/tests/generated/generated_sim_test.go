@@ -213,7 +213,7 @@ func TestOnlyUserAcceptsFindings(t *testing.T) {
 
 	// Another panic is not known.
 	p.env = append(p.env, bugVariable+"="+string(nilMapAfterRestart))
-	p.run("-dst.seeds=30", known).Has(t, "failed: host a panicked: assignment to entry in nil map")
+	p.run("-dst.seeds=30", known).Has(t, "of virtual time: host a panicked: assignment to entry in nil map")
 }
 
 func TestCalibrationTellsMistakesFromDesign(t *testing.T) {
