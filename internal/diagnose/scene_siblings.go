@@ -155,8 +155,9 @@ func (t *trail) repeatedSteps(siblings []*trail) (list []departure) {
 	}
 	order, own := t.steps()
 	for _, key := range order {
-		// A response that has the value again may be that to any read, unless nearly all others differ.
-		isOdd := own[key][0].Request == nil || nearlyAll(once[key], len(siblings))
+		// Any read may return the value again, so that counts only if nearly all others differ.
+		mayBeRead := own[key][0].Request != nil || key.host == t.carriers[0].Host
+		isOdd := !mayBeRead || nearlyAll(once[key], len(siblings))
 		if len(own[key]) > 1 && own[key][0].IsMessage() && isOdd {
 			list = append(list, departure{repeats: own[key], agree: once[key], of: len(siblings)})
 		}

@@ -396,10 +396,13 @@ func init() {
 	})
 	seen("finished-wait", scenario{
 		body: func(w *dst.World) {
-			var calls sync.WaitGroup
-			calls.Go(func() { <-time.After(2 * time.Second) })
-			calls.Wait()
-			w.Fatalf("short reply: %v", io.ErrUnexpectedEOF)
+			w.Host("api", server(func(*http.Request, string) string { time.Sleep(2 * time.Second); return "" })).WaitTCP(80)
+			w.Host("client").Do(func() {
+				var calls sync.WaitGroup
+				calls.Go(func() { check(must(http.Get("http://api/")).Body.Close()) })
+				calls.Wait()
+				w.Fatalf("short reply: %v", io.EOF)
+			})
 		},
 		not: []string{"blocked"},
 	})
