@@ -72,9 +72,10 @@ func (q *inquiry) conclude() *report.Diagnosis {
 			q.evidence[i].Clause += fmt.Sprintf(" (%d times)", v.Repeats+1)
 		}
 	}
+	q.seen = q.facts()
 	d := &report.Diagnosis{
 		Evidence: q.evidence, Complete: !q.search.Expired(), Runs: q.search.AllRuns(), Stall: shrink.Stalled(q.search.Made()),
-		Failure: q.failure, Account: q.account(slices.DeleteFunc(q.facts(), q.repeatsEvidence)),
+		Failure: q.failure, Account: q.account(slices.DeleteFunc(slices.Clone(q.seen), q.repeatsEvidence)),
 	}
 	q.completeTimeline(&d.Account)
 	if d.Kind = q.flakiness(); q.drawn() {

@@ -65,7 +65,7 @@ func (q *inquiry) addDisrupted(v *report.Evidence, f *event.Event) {
 	switch {
 	case d.Effect == event.StreamTruncated && m.Partial:
 		outcome = "was cut short"
-	case m.Fate == event.Delivered && m.End <= q.failure.At:
+	case q.hasArrived(m):
 		outcome = "took " + text.Span(m.End-m.At) + " to arrive"
 	case d.Effect == event.StreamDelayed:
 		outcome = "did not arrive in time"

@@ -99,7 +99,7 @@ func (s *scene) findRecovered() map[string]bool {
 		}
 	}
 	for _, e := range s.past {
-		if e.Fate == event.Aborted || e.Fate == event.Panicked {
+		if hasFailed(e) {
 			delete(servers, e.Host)
 		}
 	}

@@ -26,7 +26,7 @@ func (q *inquiry) diverted(f *event.Event) (report.Evidence, bool) {
 	}
 	v := q.packet(sched.ChooseFault, p)
 	second := firstOf(filter(hit, func(e *event.Event) bool { return e.Copy && e.To == p.To }))
-	if second == nil || second.Fate != event.Delivered || second.End > q.failure.At {
+	if second == nil || !q.hasArrived(second) {
 		return v, true
 	}
 	// A copy usually does harm because the receiver's state has changed since the original.

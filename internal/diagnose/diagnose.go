@@ -97,7 +97,8 @@ type inquiry struct {
 	chatter   map[route]bool
 	needs     []need // see testDecisions
 	inputs    shrink.Inputs
-	unaided   bool // it needs none of the faults that the test injects itself
+	unaided   bool          // it needs none of the faults that the test injects itself
+	seen      []report.Fact // of the scene, once the evidence is complete
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Input   // the nearest run that passes, or nil

@@ -131,7 +131,7 @@ func (q *inquiry) noBetterCause(v *report.Evidence) bool {
 // link to the failure: its message or a fact names the file.
 func (q *inquiry) lossMatters(v *report.Evidence) bool {
 	showsIt := func(f report.Fact) bool { return f.Linked && slices.Contains(f.Events, v.Events[0]) }
-	isLinked := isDecisive(v) || names(q.failure.Message, v.Events[0]) || slices.ContainsFunc(q.facts(), showsIt)
+	isLinked := isDecisive(v) || names(q.failure.Message, v.Events[0]) || slices.ContainsFunc(q.seen, showsIt)
 	return isLinked && q.noBetterCause(v)
 }
 

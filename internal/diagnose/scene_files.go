@@ -78,11 +78,13 @@ func (s *scene) mishapOf(reader *event.Event) (report.Fact, bool) {
 		if e.Host != reader.Host {
 			continue
 		}
-		isSame := e.File == reader.File || e.NewFile == reader.File || e.Inode == reader.Inode && e.Inode != 0
+		samePath := e.File == reader.File || e.NewFile == reader.File
+		sameInode := e.Inode == reader.Inode && e.Inode != 0
+		precedesKill := kill != nil && kill.At-e.At < prompt
 		switch {
 		case e.Kind == event.Exit && isKill(e):
 			kill = e
-		case !isSame:
+		case !samePath && !sameInode:
 		case e.Kind == event.Loss || e.Kind == event.Name:
 			l := loss{change: e, origin: findOrigin(e, before[:i])}
 			return fileFact(reader, e, l.origin, "earlier, a power loss "+l.String()), true
@@ -90,7 +92,7 @@ func (s *scene) mishapOf(reader *event.Event) (report.Fact, bool) {
 			return fileFact(reader, e, nil, "earlier, the disk corrupted it"), true
 		case isDiskError(e) && e.Kind != event.Sync: // that does its damage in a power loss
 			return fileFact(reader, e, e, "earlier, "+withOutcome(doing(e), e)), true
-		case e.Mutates() && e.Kind != event.Sync && kill != nil && kill.At-e.At < prompt:
+		case e.Mutates() && e.Kind != event.Sync && precedesKill:
 			return fileFact(reader, kill, e, fmt.Sprintf("an earlier process %s right after %s", kill.Text, doing(e))), true
 		case e.Op == event.Create || e.Op == event.Rename: // the file has no earlier history
 			return report.Fact{}, false

@@ -64,16 +64,18 @@ func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool)
 	isFailing := s.failure.Host == host
 	closed := s.closedPorts(host)
 	isServer := slices.ContainsFunc(s.run.Listeners, func(l event.Listener) bool { return l.Host == host })
+	isDown := latest == exit
+	hasWorkLeft := isServer || isFailing
 	switch {
 	case latest == nil:
 		return f, false
-	case latest == exit && exit.Fate == event.Exited && !isServer && !isFailing: // it has done its work
+	case isDown && exit.Fate == event.Exited && !hasWorkLeft:
 		return f, false
-	case latest == exit && isFailing && !s.failure.EndsProcess(): // such as a test binary, which ends for having failed
+	case isDown && isFailing && !s.failure.EndsProcess(): // such as a test binary, which ends for having failed
 		return f, false
-	case latest == exit && isFailing && saysAll(changes):
+	case isDown && isFailing && saysAll(changes):
 		return f, false
-	case latest == exit:
+	case isDown:
 		f.Text = fmt.Sprintf("%s is not running: its last process %s.", host, s.ending(exit))
 	case len(closed) > 0:
 		f.Text = fmt.Sprintf("%s has run since %s, but does not listen on port %s.", host, text.Seconds(latest.At), strings.Join(closed, " or "))
@@ -83,7 +85,7 @@ func (s *scene) stateOf(host string, changes []*event.Event) (report.Fact, bool)
 	default:
 		return f, false
 	}
-	gaveUp := latest == exit && endedItself(exit)
+	gaveUp := isDown && endedItself(exit)
 	f.Linked = gaveUp || s.waitedInVain() && s.wasMissed(host)
 	f.Events = []*event.Event{latest}
 	return f, true
@@ -134,7 +136,8 @@ func (s *scene) misses(host string) []*event.Event {
 func (s *scene) wasMissed(host string) bool {
 	p := lastOf(s.misses(host))
 	return p != nil && !slices.ContainsFunc(s.past, func(e *event.Event) bool {
-		return e.At > p.At && e.To == host && e.Dst == p.Dst && e.Fate == event.Delivered
+		samePort := e.To == host && e.Dst == p.Dst
+		return samePort && e.At > p.At && e.Fate == event.Delivered
 	})
 }
 

@@ -96,8 +96,11 @@ func (t *trail) missedSteps(siblings []*trail, now time.Duration) (list []depart
 	_, own := t.steps()
 	latest, kinds := map[step]*event.Event{}, map[string]bool{}
 	for _, e := range t.carriers {
-		latest[t.stepOf(e)] = e
-		kinds[t.stepOf(e).how] = kinds[t.stepOf(e).how] || !e.Dropped()
+		key := t.stepOf(e)
+		latest[key] = e
+		if !e.Dropped() {
+			kinds[key.how] = true
+		}
 	}
 	var order []step
 	missed := map[step]*departure{}

@@ -51,7 +51,8 @@ func (s *scene) stuckFacts() (list []report.Fact) {
 		}
 		isShown := slices.ContainsFunc(shown, func(l link) bool { return l.Line == own.Line })
 		// Other waits are so common that they only serve for want of anything else.
-		if !isShown && len(list) < most && (isOdd(c.links[0].Blocked) || !isExplained) {
+		isWorthALine := isOdd(c.links[0].Blocked) || !isExplained
+		if isWorthALine && !isShown && len(list) < most {
 			add(m, c, false)
 		}
 	}
@@ -68,11 +69,16 @@ func (s *scene) saysMore(c chain) bool {
 	}
 	later := s.final().find(end.Go)
 	isStillBlocked := later != nil && later.Blocked.Since == end.Blocked.Since
-	inLibrary := len(end.Stack) > 0 && !strings.HasSuffix(end.Stack[0].File, "_test.go")
-	hasTimedOut := leadsOn || end.request != nil || inLibrary && blockedFor(end.Event) >= longWait
+	if f.Goroutine != 0 || isStillBlocked {
+		return true
+	}
+	longInLibrary := len(end.Stack) > 0 && !inTestFile(end.Stack[0]) && blockedFor(end.Event) >= longWait
+	wasHeldUp := leadsOn || end.request != nil || longInLibrary
 	canTimeOut := call.Left == 0 // a wait for a WaitGroup cannot
-	return f.Goroutine != 0 || isStillBlocked || s.waitedInVain() && hasTimedOut && canTimeOut
+	return s.waitedInVain() && wasHeldUp && canTimeOut
 }
+
+func inTestFile(f event.Frame) bool { return strings.HasSuffix(f.File, "_test.go") }
 
 // failingCall returns the goroutine whose wait has failed the run, or nil, and the moment of that wait.
 func (s *scene) failingCall() (standstill, *event.Event) {
@@ -98,8 +104,8 @@ func (s *scene) failingCall() (standstill, *event.Event) {
 // hungTest returns the goroutine of the test itself that is most likely to hold it up, or nil.
 func (m standstill) hungTest() *event.Event {
 	own := filter(m.waits, func(w *event.Event) bool {
-		inTest := slices.ContainsFunc(w.Stack, func(f event.Frame) bool { return strings.HasSuffix(f.File, "_test.go") })
-		return !w.Blocked.Idle && len(w.Stack) > 0 && (w.Blocked.Task || inTest)
+		ofTest := w.Blocked.Task || slices.ContainsFunc(w.Stack, inTestFile)
+		return ofTest && !w.Blocked.Idle && len(w.Stack) > 0
 	})
 	slices.SortStableFunc(own, bySuspicion)
 	return firstOf(own)

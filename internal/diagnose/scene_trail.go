@@ -149,7 +149,9 @@ func (s *scene) trailSince(value string, since time.Duration) *trail {
 	}
 	noisy := map[string]bool{}
 	for _, e := range t.carriers {
-		noisy[t.stepOf(e).how] = noisy[t.stepOf(e).how] || e.At < since
+		if e.At < since {
+			noisy[t.stepOf(e).how] = true
+		}
 	}
 	t.carriers = slices.DeleteFunc(t.carriers, func(e *event.Event) bool { return noisy[t.stepOf(e).how] })
 	return t

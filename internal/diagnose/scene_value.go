@@ -198,6 +198,7 @@ func (s *scene) fateOf(e *event.Event, t *trail, within time.Duration) (fate str
 		}
 	}
 	response := lastOf(filter(s.past, func(m *event.Event) bool { return m.Request == e }))
+	transaction := s.transactionFate(e)
 	switch end := s.destroyerOf(e, t); {
 	case e.IsMessage() && !s.hasArrived(e):
 		return "that was not delivered", nil
@@ -209,8 +210,8 @@ func (s *scene) fateOf(e *event.Event, t *trail, within time.Duration) (fate str
 		return fmt.Sprintf("that copy ended at %s: %s", text.Seconds(end.At), end.What()+at(end)), []*event.Event{end}
 	case response != nil && !s.hasArrived(response):
 		add("the response was not delivered", response)
-	case e.Query != nil && s.transactionFate(e) != "":
-		add(s.transactionFate(e), response)
+	case transaction != "":
+		add(transaction, response)
 	case response != nil:
 		add(fmt.Sprintf("the response was %q", text.Shorten(response.Text, 60)), response)
 	case e.IsRequest:
@@ -229,6 +230,9 @@ func (s *scene) fateOf(e *event.Event, t *trail, within time.Duration) (fate str
 
 // transactionFate says whether an SQL statement that changes a table was committed, or returns "".
 func (s *scene) transactionFate(e *event.Event) string {
+	if e.Query == nil {
+		return ""
+	}
 	ofConnection := filter(s.past, func(m *event.Event) bool { return m.Src == e.Src && m.Dst == e.Dst || m.Src == e.Dst && m.Dst == e.Src })
 	for _, t := range transactionsOf(ofConnection) {
 		switch {
@@ -246,9 +250,12 @@ func (s *scene) transactionFate(e *event.Event) string {
 
 // destroyerOf returns the event that has removed, cut off or overwritten what a write had stored, or nil.
 func (s *scene) destroyerOf(write *event.Event, t *trail) *event.Event {
+	if write.Kind != event.Write {
+		return nil
+	}
 	offset := write.Off + int64(max(indexOf(write.Payload, t.text), 0))
 	return firstOf(filter(s.past[slices.Index(s.past, write)+1:], func(e *event.Event) bool {
-		if write.Kind != event.Write || e.Host != write.Host || e.Inode != write.Inode || e.Fate == event.Failed {
+		if e.Host != write.Host || e.Inode != write.Inode || e.Fate == event.Failed {
 			return false
 		}
 		overwrites := e.Kind == event.Write && e.Off <= offset && offset < e.Off+int64(e.Size) && !slices.Contains(t.carriers, e)

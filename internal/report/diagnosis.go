@@ -206,13 +206,13 @@ func (d *Diagnosis) script() []string {
 func (d *Diagnosis) lines(n int, departures []string) []string {
 	const minRows, raceFrames = 4, 5
 	lines := d.factLines()
+	n += len(lines) // they take no room from the evidence
 	if d.Minimized {
 		lines = slices.Insert(lines, 0, d.Subject()+":")
 	}
 	if d.Headline != d.Best() {
 		lines = append(lines, d.Headline)
 	}
-	n += len(d.factLines()) // they take no room from the evidence
 	omitted := 0
 	for i, e := range d.Evidence {
 		// No other fact shows the test's inputs, what a program asked of its database, or what a power

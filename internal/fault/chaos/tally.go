@@ -32,8 +32,11 @@ func (e *Engine) Tally(t *trial.Faults) {
 
 // Effective returns how many faults of e, which may be nil, have taken effect.
 func (e *Engine) Effective() (n uint64) {
-	for i := 0; e != nil && i < len(e.begun); i++ {
-		if e.begun[i].tookEffect() {
+	if e == nil {
+		return 0
+	}
+	for _, f := range e.begun {
+		if f.tookEffect() {
 			n++
 		}
 	}
