@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"math"
 	"time"
 
 	"github.com/dstkit/dst/internal/shrink"
@@ -14,24 +15,17 @@ type Budget struct {
 	// the machine. Runs that spare cores make ahead of need count only once they are needed.
 	CPU time.Duration
 
+	// Saving, if not 0, takes the place of CPU for the reruns that a lasting saved failure needs.
+	Saving time.Duration
+
 	Fruitless int // see [shrink.Limit]
 
 	// Screen ends the diagnosis with [ErrNeedsNoFault] if the run also fails without its faults.
 	Screen bool
 
-	Turn  Turn
+	Spare bool // another seed with the failure can follow, if this one keeps many faults
 	Tight bool // the time may not suffice for the diagnoses that follow
 }
-
-// A Turn says what a diagnosis does with a run that keeps many faults.
-type Turn uint8
-
-// The turns.
-const (
-	Only        Turn = iota // it searches for long, and then explains the run as it is
-	Provisional             // it soon returns a [PostponedError], since another seed or failure may be easier
-	Closing                 // it explains the run of its checkpoint, without a further search
-)
 
 // A cheap seed gets the CPU time of allowanceRuns runs, within limits.
 const (
@@ -58,7 +52,12 @@ const (
 // yields reports whether the search has given up on a slow run, and other seeds can use the time better.
 func (q *inquiry) yields() bool {
 	gaveUp := q.search.Options().Slow && q.search.Expired() && !q.Minimized
-	return gaveUp && (q.Budget.Turn == Closing || q.Budget.Tight)
+	return gaveUp && (q.Budget.Spare || q.Budget.Tight)
+}
+
+// isBrief reports whether the budget has sufficed only for a saved failure.
+func (q *inquiry) isBrief() bool {
+	return q.Budget.Saving > 0 && q.Minimized && q.search.CPU() >= q.Budget.CPU
 }
 
 func (q *inquiry) allowance() time.Duration {
@@ -78,6 +77,6 @@ func (q *inquiry) limit(share float64, runs int) shrink.Limit {
 	if q.yields() {
 		runs = min(runs, q.search.Runs()+1)
 	}
-	part := func(d time.Duration) time.Duration { return time.Duration(share * float64(d)) }
+	part := func(d time.Duration) time.Duration { return time.Duration(math.Ceil(share * float64(d))) } // 0 is no limit
 	return shrink.Limit{Deadline: q.start.Add(part(q.Budget.Time)), Allowance: part(q.allowance()), Runs: runs, CPU: part(q.Budget.CPU)}
 }

@@ -74,8 +74,8 @@ func (q *inquiry) conclude() *report.Diagnosis {
 	}
 	q.seen = q.facts()
 	d := &report.Diagnosis{
-		Evidence: q.evidence, Complete: !q.search.Expired(), Runs: q.search.AllRuns(), Stall: shrink.Stalled(q.search.Made()),
-		Failure: q.failure, Account: q.account(slices.DeleteFunc(slices.Clone(q.seen), q.repeatsEvidence)),
+		Evidence: q.evidence, Complete: !q.search.Expired(), Runs: q.search.Runs(), Stall: shrink.Stalled(q.search.Made()),
+		Brief: q.search.Expired() && q.isBrief(), Failure: q.failure, Account: q.account(slices.DeleteFunc(slices.Clone(q.seen), q.repeatsEvidence)),
 	}
 	q.completeTimeline(&d.Account)
 	if d.Kind = q.flakiness(); q.drawn() {

@@ -26,8 +26,7 @@ type Case struct {
 	Suspects []string                 // the kinds of faults that most seeds with this failure have, the most telling first
 	Waited   time.Duration            // that the checks of passing seeds usually need at most, or 0
 	Progress func(reruns, faults int) // is called between runs, or is nil
-
-	Checkpoint *shrink.Checkpoint // of an earlier turn, or nil
+	Minimal  bool                     // Failed is the run of a saved failure, and is not minimized again
 }
 
 // A Result is a diagnosis with the means to repeat the run that it describes.
@@ -43,14 +42,6 @@ type Result struct {
 	Passes   string          // see [shrink.Search.Statistics]
 	Reruns   []cause.Symptom // see [shrink.Search.Symptoms]
 }
-
-// A PostponedError ends a [Provisional] turn.
-type PostponedError struct {
-	Checkpoint *shrink.Checkpoint
-	Passes     string // see [shrink.Search.Statistics]
-}
-
-func (*PostponedError) Error() string { return "the run still has too many faults" }
 
 // ErrNotReproduced reports that a rerun differed from the run that failed.
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
@@ -75,14 +66,14 @@ func NotReproduced(kind event.FailureKind, rerun *trial.Outcome) error {
 // depend on the machine.
 const ManySteps = 25_000
 
-// isSlow reports whether there is time for few reruns. A search that continues has run out of it before.
-func (c *Case) isSlow() bool {
+// isSlow reports whether there is time for few reruns, given the CPU time of one.
+func (c *Case) isSlow(cost time.Duration) bool {
 	many := uint64(ManySteps)
 	if c.Budget.Tight {
 		many /= 2
 	}
 	costly := len(c.Failed.Binaries) > 0 || c.Failed.Steps() > many || c.Failed.RanAway()
-	return costly || c.Checkpoint != nil
+	return costly || c.Budget.Saving > 0 && searchRuns*cost >= c.Budget.CPU
 }
 
 // An inquiry is a diagnosis in progress.
@@ -135,7 +126,7 @@ func Diagnose(c Case) (*Result, error) {
 	q.search = shrink.New(shrink.Options{
 		Rerunner: c.Runs, Progress: c.Progress, Extent: extent, Timeout: max(timeout, 10*time.Since(start)),
 		Patience: patience, Spin: c.spinLimit(), Suspects: c.Suspects, Frugal: c.Budget.Tight,
-		Slow: c.isSlow(), Provisional: c.Budget.Turn == Provisional,
+		Slow: c.isSlow(first.CPU), Minimal: c.Minimal,
 		Target: first.Summary(), Start: shrink.Variant{Plan: *c.Plan, Scenario: c.Scenario},
 		Draws: first.InputsToFailure(), Calls: first.CallsToFailure(),
 	})
@@ -171,6 +162,9 @@ func Diagnose(c Case) (*Result, error) {
 	d.Cause = q.requirements(d)
 	q.allow(1, q.search.Runs()+closingRuns)
 	q.compare(d)
+	if d.Brief {
+		return q.result(d), nil
+	}
 	q.offerScenario(d)
 	brief := q.limit(1, 0)
 	brief.CPU = q.search.CPU() + time.Second // it takes hundreds of runs, and says least

@@ -26,6 +26,10 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 // remark says how far the reruns have come, unless the headline shows that.
 func (q *inquiry) remark(d *report.Diagnosis) string {
 	switch {
+	case d.Brief && !d.Leads && q.faultFree():
+		return "It fails without any random fault."
+	case d.Brief:
+		return ""
 	case d.Leads && d.Evidence[0].Proof == report.Observed && !d.Complete:
 		return "Time ran out before reruns could confirm that."
 	case d.Leads:

@@ -54,14 +54,8 @@ func (c *Case) spinLimit() time.Duration {
 // reduce minimizes the run, and records the result with the full waits of its checks.
 func (q *inquiry) reduce() error {
 	s := q.search
-	if q.Checkpoint != nil {
-		s.Resume(q.Checkpoint)
-	}
 	for {
 		q.minimize()
-		if s.Postponed() {
-			return &PostponedError{Passes: s.Statistics(), Checkpoint: s.Checkpoint()}
-		}
 		err := q.recordMinimized()
 		if err == nil {
 			break
@@ -88,20 +82,15 @@ func (q *inquiry) minimize() {
 	s.Reopen()
 	limit := q.limit(searchShare, searchRuns)
 	limit.Fruitless = q.Budget.Fruitless
+	limit.Saving = q.Budget.Saving
 	s.Allow(limit)
-	if q.Budget.Turn == Closing {
-		s.GiveUp()
-	}
 	// A hunt needs the kind of a failure more than a smaller run.
 	hunted := q.Failed.Clock != nil && s.Faults() == 0
 	if hunted {
 		q.explainDraws()
 	}
 	q.Reduction = s.Minimize()
-	if s.Postponed() {
-		return
-	}
-	for q.hasFewFaults() {
+	for q.hasFewFaults() && !q.Minimal {
 		q.allow(scheduleShare, s.Runs()+timingRuns)
 		if !s.RemoveShifter() {
 			break

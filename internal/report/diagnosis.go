@@ -21,7 +21,8 @@ type Diagnosis struct {
 	Leads    bool       `json:"leads"`            // the headline states the first evidence
 
 	Minimized bool            `json:"minimized"`
-	Complete  bool            `json:"complete"` // false if time ran out
+	Complete  bool            `json:"complete"`        // false if time ran out
+	Brief     bool            `json:"brief,omitempty"` // it had only the time for a saved failure
 	Runs      int             `json:"runs"`
 	Failure   event.Failure   `json:"failure"`
 	Later     []event.Failure `json:"later,omitempty"` // the run's further failures
@@ -263,7 +264,7 @@ func (d *Diagnosis) Subject() string {
 	switch {
 	case !d.Minimized:
 		return "the failing run"
-	case !d.Complete:
+	case !d.Complete && !d.Brief:
 		return fmt.Sprintf("partly minimized run (time ran out after %s)", text.Count(d.Runs, "rerun"))
 	}
 	return fmt.Sprintf("minimized run (%s)", text.Count(d.Runs, "rerun"))

@@ -5,6 +5,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
@@ -43,6 +44,7 @@ type Report struct {
 	Rerun          string   `json:"rerun"`
 	RerunMinimized string   `json:"rerunMinimized,omitempty"`
 	Continue       string   `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
+	Diagnose       *Offer   `json:"diagnose,omitempty"` // if the sweep had no time for a diagnosis, or only for a brief one
 	SetAside       []string `json:"setAside,omitempty"` // flags, each of which sets the cause aside
 	Debug          string   `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
 
@@ -55,6 +57,19 @@ type Report struct {
 	// Sampled is the symptom that the results give to the first failure, or nil. The release that wrote
 	// them may have worded it differently.
 	Sampled *cause.Symptom `json:"-"`
+}
+
+// An Offer is a command that diagnoses a failure.
+type Offer struct {
+	Command string        `json:"command"`
+	CPU     time.Duration `json:"cpu"` // that it is expected to take
+}
+
+func (o *Offer) String() string {
+	if o == nil {
+		return ""
+	}
+	return fmt.Sprintf("in about %v of CPU time: %s", o.CPU, o.Command)
 }
 
 // A Case is the file of a saved failure.
@@ -96,6 +111,14 @@ func (r *Report) Account() *Account {
 		return &r.Diagnosis.Account
 	}
 	return r.Seen
+}
+
+// ExplainsItself reports whether the failure needs no rerun to be understood: its stack is its cause, or a fact
+// says what it has come from. The way of a value says only where it went wrong.
+func (r *Report) ExplainsItself() bool {
+	kind := r.Failures[0].Kind
+	hasCause := r.Account().Best() != "" && r.Account().Facts[0].Subject != ValueWay
+	return kind == event.Panic || kind == event.Leak || hasCause
 }
 
 // Gist returns the best fact about the failure, and the cause that reruns have found. Either may be missing.

@@ -80,6 +80,11 @@ func (t *table) addRow(g Group, faults string) {
 	for _, other := range g.Others {
 		t.add("", "also", cell(other))
 	}
+	for _, r := range g.omitted {
+		if r.Diagnose != nil { // a command must not be wrapped
+			t.addLine("", "diagnose", r.Diagnose.String())
+		}
+	}
 }
 
 func (t *table) beside(failure, faults string) string {
@@ -94,9 +99,13 @@ func (t *table) add(seeds, label, s string) {
 	for s != "" {
 		var line string
 		line, s = cutLine(s, t.room())
-		fmt.Fprintf(t, "%5s  %*s  %s\n", seeds, t.labelWidth, label, line)
+		t.addLine(seeds, label, line)
 		seeds, label = "", ""
 	}
+}
+
+func (t *table) addLine(seeds, label, line string) {
+	fmt.Fprintf(t, "%5s  %*s  %s\n", seeds, t.labelWidth, label, line)
 }
 
 // cutLine returns the start of s that fits a width. It prefers the end of a clause, and breaks no word.

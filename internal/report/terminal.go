@@ -153,6 +153,7 @@ func (r *Report) block(row block) block {
 	b.add("rerun: ", r.Rerun)
 	b.add("rerun minimized: ", r.RerunMinimized)
 	b.add("continue minimizing: ", r.Continue)
+	b.add("diagnose ", r.Diagnose.String())
 	b.add("set aside: ", strings.Join(r.SetAside, " or "))
 	b.add("packets: ", r.Packets)
 	b.add("report: ", r.File)

@@ -60,6 +60,12 @@ func (s *Search) settle() {
 	s.limit.Allowance = min(s.limit.Allowance, s.Allowance()*2/3)
 }
 
+// secure is the last step toward a saved failure that outlasts edits: those change any random schedule.
+func (s *Search) secure() {
+	s.removeNoise()
+	s.lasts = true
+}
+
 // MaxAllowance is the result of [Search.Allowance] until a run has settled.
 const MaxAllowance = time.Minute
 

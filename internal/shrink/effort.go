@@ -5,7 +5,6 @@ import "github.com/dstkit/dst/internal/event/trial"
 // An effort counts reruns. One that is abandoned early counts in proportion to its steps.
 type effort struct {
 	fruitless float64 // since a fault of Chaos was last removed
-	earlier   float64 // likewise, in earlier turns
 	steps     uint64  // of all reruns
 	whole     uint64  // the steps of the latest rerun that was not abandoned, up to those of the failure
 }
@@ -22,9 +21,4 @@ func (e *effort) add(r trial.Summary, original uint64) {
 	}
 	e.fruitless += share
 	e.steps += r.Steps
-}
-
-func (e *effort) noteProgress() {
-	e.fruitless = 0
-	e.earlier = 0
 }

@@ -63,32 +63,3 @@ func (c *counter) RunAll(list []trial.Input) []trial.Summary {
 	}
 	return results
 }
-
-func TestPostponedSearchContinues(t *testing.T) {
-	f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40 fault:b fault:x*40 fault:c"), fails: needs("fault:a fault:b fault:c")}
-	c := &counter{f, map[uint64]int{}}
-	var checkpoint *Checkpoint
-	for turn := 1; ; turn++ {
-		s := f.search(trial.WholePlan(), nil)
-		s.opts.Rerunner = c
-		s.opts.Slow = true
-		s.provisional = true
-		if checkpoint != nil {
-			s.Resume(checkpoint)
-		}
-		s.limit = Limit{Fruitless: 12}
-		s.Minimize()
-		if !s.Postponed() || turn == 100 {
-			if s.ChaosFaults() != 3 || s.AllRuns() == s.runs {
-				t.Errorf("after %d turns: %s, want 3 faults after several", turn, s.Statistics())
-			}
-			break
-		}
-		checkpoint = s.Checkpoint()
-	}
-	for _, n := range c.passed {
-		if n > 1 {
-			t.Fatalf("an attempt was made %d times", n)
-		}
-	}
-}

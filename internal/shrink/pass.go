@@ -20,7 +20,7 @@ var passes = slices.Concat(heldPasses, coarsePasses, finePasses, scriptPasses)
 // A failure that needs only the test's draws or generated calls loses all its faults at once.
 var heldPasses = []pass{
 	{"calls", generatesCalls, (*Search).listCalls},
-	{"hold", beginsWithChaos, func(s *Search) { s.removeFaults(nil, held) }},
+	{"hold", hasChaos, func(s *Search) { s.removeFaults(nil, held) }},
 	{"calls", listsCallsWithoutFaults, func(s *Search) { s.ReduceCalls() }},
 }
 
@@ -35,8 +35,9 @@ var coarsePasses = []pass{
 	{"fault", hasFewDrawnFaults, func(s *Search) { s.reduce(sched.ChooseFault) }},
 	{"load", hasFewFaults, (*Search).shortenLoad},
 	{"kinds", hasFewFaults, (*Search).removeKinds},
-	{"names", hasFewFaults, (*Search).removeOperationNames},
+	{"names", affordsNames, (*Search).removeOperationNames},
 	{"script", hasFewFaults, (*Search).script},
+	{"noise", isWorthSaving, (*Search).secure},
 	{"halve", hasFewFaults, (*Search).halveOperations},
 }
 
@@ -60,8 +61,7 @@ var scriptPasses = []pass{
 
 func always(*Search) bool { return true }
 
-// beginsWithChaos is false in later turns, which would only repeat the runs of the first.
-func beginsWithChaos(s *Search) bool { return s.ChaosFaults() > 0 && s.earlierRuns == 0 }
+func hasChaos(s *Search) bool { return s.ChaosFaults() > 0 }
 
 func isSlowWithoutDraws(s *Search) bool { return s.opts.Slow && len(s.opts.Draws) == 0 }
 
@@ -72,6 +72,12 @@ func isSlowAndScripted(s *Search) bool { return s.opts.Slow && s.isScripted() }
 func isCheapAndScripted(s *Search) bool { return !s.opts.Slow && s.isScripted() }
 
 func hasFewFaults(s *Search) bool { return s.opts.Slow && s.ChaosFaults() < Few }
+
+func affordsNames(s *Search) bool { return hasFewFaults(s) && !s.isOverdrawn() }
+
+func isWorthSaving(s *Search) bool {
+	return s.limit.Saving > 0 && hasFewFaults(s) && drawnFaults(s.made) == 0
+}
 
 func hasFewDrawnFaults(s *Search) bool { return hasFewFaults(s) && !s.isScripted() }
 
@@ -93,9 +99,10 @@ func (s *Search) Reopen() { s.expired = false }
 // Minimize replaces the plan by smaller plans that fail in the same way, until it finds no more or
 // reaches the limit. Where it can, it replaces the faults of Chaos by the steps of a scenario.
 func (s *Search) Minimize() Reduction {
-	s.apply(passes...)
-	if s.Postponed() {
-		return Reduction{}
+	if s.opts.Minimal {
+		s.listFaults()
+	} else {
+		s.apply(passes...)
 	}
 	s.settled = s.settled || s.opts.Slow && s.ChaosFaults() < Few
 	s.minimized = !s.expired || s.settled || s.isolated()
@@ -110,7 +117,7 @@ func (s *Search) Refine() { s.apply(finePasses...) }
 
 func (s *Search) apply(list ...pass) {
 	for _, p := range list {
-		if p.applies(s) && !s.Postponed() {
+		if p.applies(s) {
 			s.countAs(p.name, func() { p.run(s) })
 		}
 	}

@@ -65,12 +65,8 @@ func (s *Search) refocus(attempts int) {
 
 // attemptsFor adjusts a number of attempts to the size of a run.
 func (s *Search) attemptsFor(size, attempts int) int {
-	isClear := s.ChaosFaults() <= Clear
-	switch {
-	case isClear && size <= readable:
+	if s.ChaosFaults() <= Clear && size <= readable {
 		return attempts * size * size * 5 / 4 / briefly
-	case s.provisional && s.opts.Slow && !isClear: // its limit ends the turn
-		return 2 * thoroughly
 	}
 	return attempts
 }

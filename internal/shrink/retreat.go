@@ -16,8 +16,9 @@ const PatienceFactor = 3
 func (s *Search) Retreat(original Variant, patience time.Duration) {
 	s.patience = patience
 	s.settled = false
+	s.lasts = false
 	s.results = nil
-	s.effort.noteProgress()
+	s.effort.fruitless = 0
 	list := slices.Concat([]Variant{original}, s.adopted)
 	s.adopted = nil
 	s.plan = original.Plan

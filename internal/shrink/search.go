@@ -29,17 +29,15 @@ type Options struct {
 	Spin     time.Duration            // the SpinLimit of reruns that have a Patience
 	Suspects []string                 // kinds of faults that the failure probably needs, the likeliest first
 	Progress func(reruns, faults int) // is called between runs, or is nil
-
-	Provisional bool // it can continue later, so it stops at its limit if many faults are left
+	Minimal  bool                     // an earlier search has found the run, so Minimize leaves it as it is
 }
 
 // A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
 // that may come next, so a search that finishes has the same result on any number of cores.
 type Search struct {
-	opts        Options
-	limit       Limit
-	patience    time.Duration // grows with what passing reruns need
-	provisional bool
+	opts     Options
+	limit    Limit
+	patience time.Duration // grows with what passing reruns need
 
 	plan      trial.Plan
 	scenario  *point.Scenario
@@ -48,6 +46,7 @@ type Search struct {
 	cpu       time.Duration
 	expired   bool
 	settled   bool // a slow run has been reduced to a few faults
+	lasts     bool // it would outlast edits as a saved failure
 	minimized bool // see [Reduction]
 
 	exact    bool           // the values in the message must stay the same too
@@ -65,14 +64,12 @@ type Search struct {
 
 	hasFewestCalls bool
 	symptoms       []cause.Symptom
-
-	earlierRuns int // see AllRuns
 }
 
 // New returns a search without a limit.
 func New(opts Options) *Search {
 	return &Search{
-		opts: opts, patience: opts.Patience, provisional: opts.Provisional,
+		opts: opts, patience: opts.Patience,
 		plan: opts.Start.Plan, scenario: opts.Start.Scenario, made: opts.Target.Decisions,
 	}
 }
@@ -107,12 +104,10 @@ func (s *Search) Expired() bool { return s.expired }
 // Allow replaces the limit, which applies to all reruns so far.
 func (s *Search) Allow(l Limit) { s.limit = l }
 
-// Accept takes a plan that the caller has seen fail, with the decisions of that run. The search is no
-// longer provisional.
+// Accept takes a plan that the caller has seen fail, with the decisions of that run.
 func (s *Search) Accept(p trial.Plan, made []sched.Decision) {
 	s.plan = p
 	s.made = made
-	s.provisional = false
 }
 
 // WithFullWaits calls f, whose reruns get no patience.
@@ -129,6 +124,7 @@ type Limit struct {
 	Allowance time.Duration // of CPU time
 	Runs      int           // that may exceed the allowance
 	CPU       time.Duration // in any case; if 0, Allowance and Runs do not count either
+	Saving    time.Duration // if larger, takes the place of CPU until the run would last as a saved failure
 
 	// Fruitless, if not 0, is how many reruns a slow run with many faults gets after each fault that it
 	// has lost, in place of Allowance and Runs.
@@ -149,7 +145,7 @@ type result struct {
 // HasTime reports whether another rerun may start, and notes if it may not.
 func (s *Search) HasTime() bool {
 	if s.opts.Progress != nil {
-		s.opts.Progress(s.AllRuns(), s.ChaosFaults())
+		s.opts.Progress(s.runs, s.ChaosFaults())
 	}
 	l := s.limit
 	late := !l.Deadline.IsZero() && !time.Now().Before(l.Deadline) //dst:ignore wallclock outside of worlds
@@ -157,13 +153,15 @@ func (s *Search) HasTime() bool {
 	if l.Fruitless > 0 && s.opts.Slow && !s.settled {
 		spent = s.effort.fruitless >= float64(l.Fruitless)
 	}
-	overdrawn := l.CPU > 0 && s.cpu >= l.CPU
-	if late || spent || overdrawn {
+	needsSaving := !s.lasts && s.cpu < l.Saving
+	if late || spent || s.isOverdrawn() && !needsSaving {
 		s.expired = true
 		return false
 	}
 	return true
 }
+
+func (s *Search) isOverdrawn() bool { return s.limit.CPU > 0 && s.cpu >= s.limit.CPU }
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
@@ -307,7 +305,7 @@ func (s *Search) adopt(p trial.Plan, scenario *point.Scenario, r trial.Summary) 
 		s.adopted = append(s.adopted, Variant{p, scenario})
 	}
 	if len(Of(sched.ChooseFault, r.Decisions)) < s.ChaosFaults() {
-		s.effort.noteProgress()
+		s.effort.fruitless = 0
 	}
 	s.smallest = &r
 	s.plan = p

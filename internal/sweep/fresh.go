@@ -20,7 +20,7 @@ func (p *Pool) CompareFresh(seed uint64, in trial.Input, digests []uint32, deadl
 	if p.size == 0 {
 		return nil
 	}
-	w := startWorker(testbin.Self, p.sweep.Test, nil)
+	w := startWorker(testbin.Self, p.sweep.Test, nil, nil)
 	defer p.dismiss(w)
 	if w.process == nil || w.jobs.SetDeadline(deadline) != nil || w.results.SetDeadline(deadline) != nil {
 		return nil

@@ -20,9 +20,8 @@ import (
 )
 
 const (
-	fewSeeds = 10  // are not worth a process
-	runAhead = 128 // seeds queued for each worker; their jobs fit into the smallest pipe
-	maxLost  = 3   // consecutive workers that end without a result, after which none is replaced
+	fewSeeds = 10 // are not worth a process
+	maxLost  = 3  // consecutive workers that end without a result, after which none is replaced
 
 	// maxCached bounds the seeds of a sweep whose result go test may cache. For that, workers log
 	// each access to a real file, which takes disk space in proportion to the seeds.
@@ -44,9 +43,11 @@ type Pool struct {
 	memory  int64     // for each run in a worker: see divideMemory
 	few     uint64    // seeds that start no workers
 	local   uint64    // the seeds before this position run in the test process
-	ahead   []*worker // the seed at position i is queued at ahead[i%size]; nil if not started
+	ahead   []*worker // that run seeds; nil if not started
+	queue   queue     // of those workers
+	seeds   Seeds     // in the queue
+	first   uint64    // the position of its first seed in the sweep
 	token   *os.File  // see tokenFD
-	offered bool      // the token has been put there, and not taken back
 	lost    int       // see maxLost
 	exiting sync.WaitGroup
 
@@ -94,11 +95,11 @@ func (p *Pool) Next(warn func(notice.Notice)) *Result {
 	if at < p.local || p.ahead == nil && !p.start() {
 		return nil
 	}
-	size := uint64(len(p.ahead))
-	w := p.ahead[at%size]
-	if w == nil {
+	i := slices.IndexFunc(p.ahead, func(w *worker) bool { return p.first+w.place == at })
+	if i < 0 {
 		return nil
 	}
+	w := p.ahead[i]
 	w.awaitBatch()
 	r := w.receive()
 	if r != nil && r.Outgrown {
@@ -108,13 +109,13 @@ func (p *Pool) Next(warn func(notice.Notice)) *Result {
 	}
 	if r != nil {
 		p.lost = 0
-		p.queue(w, at+runAhead*size)
+		w.place = r.Next
 		return r
 	}
 	p.dismiss(w)
-	p.ahead[at%size] = nil
+	p.ahead = slices.Delete(p.ahead, i, i+1)
 	if p.lost++; p.lost < maxLost {
-		p.startAt(at + size)
+		p.addWorker()
 	} else if p.lost == maxLost {
 		warn(notice.DoubtfulSetting.With("continuing with fewer workers, since they exit before running a seed; " +
 			"if two processes of this test cannot run at once, set -dst.workers=0"))
@@ -128,7 +129,9 @@ func (p *Pool) start() bool {
 		return false
 	}
 	p.divideMemory()
-	if p.size == 0 {
+	counter, err := memory.NewFile()
+	if p.size == 0 || err != nil {
+		closeAll(counter)
 		distributing.Unlock()
 		return false
 	}
@@ -136,42 +139,39 @@ func (p *Pool) start() bool {
 		testbin.BypassCache()
 	}
 	token, fill, err := os.Pipe()
-	p.offered = err == nil && len(p.sweep.Reports) == 0
-	if p.offered {
+	if err == nil && len(p.sweep.Reports) == 0 {
 		fmt.Fprint(fill, "!")
 	}
 	closeAll(fill)
-	p.token, p.ahead = token, make([]*worker, p.size)
-	for i := range uint64(p.size) {
-		p.startAt(p.sweep.Done + i)
+	p.token = token
+	p.queue = queue{counter: counter}
+	p.seeds, p.first = p.sweep.Left(), p.sweep.Done
+	for range p.size {
+		p.addWorker()
 	}
 	return true
 }
 
-// startAt starts the worker whose first seed is at the given position.
-func (p *Pool) startAt(at uint64) {
-	w, size := startWorker(p.binary, p.sweep.Test, p.token), uint64(p.size)
-	p.ahead[at%size] = w
-	for i := range uint64(runAhead) {
-		p.queue(w, at+i*size)
-	}
+// addWorker starts a worker that takes seeds from the queue.
+func (p *Pool) addWorker() {
+	w := startWorker(p.binary, p.sweep.Test, p.token, p.queue.counter)
+	w.place = p.queue.take()
+	w.send(Job{Seeds: p.seeds, Place: w.place, Until: max(p.sweep.Until.UnixMilli(), 0), Memory: p.memory}.encode())
+	p.ahead = append(p.ahead, w)
 }
 
-func (p *Pool) queue(w *worker, at uint64) {
-	if seed, ok := p.sweep.Seeds.At(at); ok {
-		w.send(Job{Seed: seed, Until: max(p.sweep.Until.UnixMilli(), 0), Memory: p.memory}.encode())
-	}
-}
-
-// OwesFailure reports whether a worker has printed a failure, while the sweep has yet to count one.
-// If not, no worker prints one any more.
-func (p *Pool) OwesFailure() bool {
-	if p.ahead == nil || !p.offered || p.sweep.Count.Failed > 0 {
+// Drain lets the workers begin no further seed. It reports whether they have begun any that [Pool.Next] has
+// yet to return.
+func (p *Pool) Drain() bool {
+	if p.ahead == nil {
 		return false
 	}
-	n, _ := p.token.Read(make([]byte, 1)) // it has no writer, so it does not block
-	p.offered = n == 0
-	return p.offered
+	p.queue.end()
+	if slices.ContainsFunc(p.ahead, func(w *worker) bool { return w.place < min(p.seeds.Len(), noPlace) }) {
+		return true
+	}
+	p.stop()
+	return false
 }
 
 // Use makes the workers for further seeds run a binary, which has the tests of this one.
@@ -186,7 +186,7 @@ func (p *Pool) Use(binary string) {
 func (p *Pool) stop() {
 	if p.ahead != nil {
 		p.dismiss(p.ahead...)
-		closeAll(p.token)
+		closeAll(p.token, p.queue.counter)
 		p.ahead = nil
 		distributing.Unlock()
 	}
@@ -195,9 +195,6 @@ func (p *Pool) stop() {
 // dismiss makes workers exit after their current job, with some time for the test's cleanups.
 func (p *Pool) dismiss(workers ...*worker) {
 	for _, w := range workers {
-		if w == nil {
-			continue
-		}
 		if closeAll(w.jobs, w.results); w.process != nil {
 			p.exiting.Go(func() {
 				defer closeAll(w.cleanups)
@@ -213,14 +210,11 @@ func (p *Pool) dismiss(workers ...*worker) {
 	}
 }
 
-// Size returns the number of workers that run seeds.
-func (p *Pool) Size() int { return p.size }
-
 // CPU returns the CPU time of this process and of the workers that run seeds.
 func (p *Pool) CPU() time.Duration {
 	total := cpu.Total()
 	for _, w := range p.ahead {
-		if w != nil && w.process != nil {
+		if w.process != nil {
 			total += cpu.Of(w.process.Pid)
 		}
 	}

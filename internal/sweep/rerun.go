@@ -37,7 +37,7 @@ func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Input, local func(tria
 }
 
 func (r *Rerunner) start() {
-	w, job := startWorker(testbin.Self, r.pool.sweep.Test, nil), r.job(r.base)
+	w, job := startWorker(testbin.Self, r.pool.sweep.Test, nil, nil), r.job(r.base)
 	r.all = append(r.all, w)
 	// This runs beside a world, so it must not share locks with the test, as encoding/json would.
 	r.pool.exiting.Go(func() {

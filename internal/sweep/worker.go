@@ -28,7 +28,9 @@ import (
 // A Job is a run that is requested from a worker.
 type Job struct {
 	Seed    uint64
-	Rerun   *trial.Input `json:",omitzero"` // nil for a seed's first run
+	Seeds   Seeds        `json:",omitzero"` // of which the worker runs those that it takes from the queue
+	Place   uint64       `json:",omitzero"` // of the first of them
+	Rerun   *trial.Input `json:",omitzero"` // nil for the first runs of Seeds
 	Plan    *planFields  `json:",omitzero"` // carries Rerun.Plan
 	Until   int64        `json:",omitzero"` // that of the sweep, in Unix milliseconds
 	Digests []uint32     `json:",omitzero"` // of the steps with which to compare a rerun
@@ -52,7 +54,8 @@ type Result struct {
 	CutOff      string        `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
 	LogTail     string        `json:",omitzero"` // of a failed run, which the test process may not be able to repeat
 
-	Outgrown bool `json:",omitzero"` // a run has needed more than Job.Memory, so there is no result
+	Outgrown bool   `json:",omitzero"` // a run has needed more than Job.Memory, so there is no result
+	Next     uint64 `json:",omitzero"` // the place in Job.Seeds that the worker has taken next
 
 	Summary    trial.Summary `json:",omitzero"` // of a rerun
 	Difference Difference    `json:",omitzero"` // from Job.Digests
@@ -71,6 +74,7 @@ const (
 	screenFD  // the standard output of the test process
 	tokenFD   // a pipe with at most one byte, which entitles its reader to use the screen
 	cleanupFD // for the log of cleanups that have failed
+	queueFD   // see [queue]
 )
 
 // stdout is the standard output, even if tests replace os.Stdout.
@@ -86,12 +90,33 @@ func Assignment() (t artifact.Test, ok bool) {
 // sweep returns is printed at once, ahead of its turn.
 func Serve(run func(Job) (r *Result, announcement string)) {
 	jobs, results := json.NewDecoder(os.NewFile(jobsFD, "jobs")), json.NewEncoder(os.NewFile(resultsFD, "results"))
-	screen, token := os.NewFile(screenFD, "screen"), os.NewFile(tokenFD, "token")
+	respond := func(r *Result) (goesOn bool) {
+		return results.Encode(r) == nil && !r.Outgrown // its memory is for the test process
+	}
 	TakeOutput()
 	for j := (Job{}); jobs.Decode(&j) == nil; j = (Job{}) {
-		if j.Rerun != nil {
-			j.Rerun.Plan = (*trial.Plan)(j.Plan)
+		if j.Rerun == nil {
+			serveSeeds(j, run, respond)
+			return
 		}
+		j.Rerun.Plan = (*trial.Plan)(j.Plan)
+		r, _ := run(j)
+		TakeOutput()
+		if j.Rerun.Future != 0 {
+			r.Summary.Decisions = nil // no plan reproduces them, and decoding them can cost as much as a run
+		}
+		if !respond(r) {
+			return
+		}
+	}
+}
+
+// serveSeeds runs seeds of a job until the queue or the time of the sweep has ended.
+func serveSeeds(j Job, run func(Job) (*Result, string), respond func(*Result) (goesOn bool)) {
+	screen, token := os.NewFile(screenFD, "screen"), os.NewFile(tokenFD, "token")
+	q := queue{counter: os.NewFile(queueFD, "queue")}
+	for j.Place < min(j.Seeds.Len(), noPlace) {
+		j.Seed, _ = j.Seeds.At(j.Place)
 		r, announcement := run(j)
 		if announcement != "" {
 			if n, _ := token.Read(make([]byte, 1)); n > 0 {
@@ -99,12 +124,13 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 				r.Announced = true
 			}
 		}
-		if output := TakeOutput(); j.Rerun == nil {
-			r.Output = output
-		} else if j.Rerun.Future != 0 {
-			r.Summary.Decisions = nil // no plan reproduces them, and decoding them can cost as much as a run
+		r.Output = TakeOutput()
+		if j.Until > 0 && time.Now().UnixMilli() > j.Until { //dst:ignore wallclock outside of worlds
+			q.end()
 		}
-		if results.Encode(r) != nil || r.Outgrown { // its memory is for the test process
+		j.Place = q.take()
+		r.Next = j.Place
+		if !respond(r) {
 			return
 		}
 	}
@@ -155,13 +181,14 @@ type worker struct {
 	jobs, results *os.File
 	lines         *bufio.Reader // of results
 	cleanups      *os.File      // see cleanupFD
+	place         uint64        // in the queue, of its next result
 
 	lastRead  time.Time     // when awaitBatch last returned to an empty buffer
 	batchTime time.Duration // that the worker needs for a batch of results
 }
 
-// startWorker starts a worker for a call of dst.Run. A worker for reruns needs no token.
-func startWorker(binary string, t artifact.Test, token *os.File) *worker {
+// startWorker starts a worker for a call of dst.Run. A worker for reruns needs no token or queue.
+func startWorker(binary string, t artifact.Test, token, queue *os.File) *worker {
 	pipe := os.Pipe
 	if token != nil { // see awaitBatch
 		pipe = blockingPipe
@@ -174,7 +201,7 @@ func startWorker(binary string, t artifact.Test, token *os.File) *worker {
 	w := &worker{jobs: jobs, results: results, cleanups: cleanups, lines: bufio.NewReaderSize(results, 4*batchBytes)}
 	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4) == nil {
 		env := append(os.Environ(), workVar+"="+string(test))
-		w.process, _ = testbin.Start(binary, workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output), cleanupsOut)
+		w.process, _ = testbin.Start(binary, workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output), cleanupsOut, cmp.Or(queue, output))
 	}
 	return w
 }
@@ -216,9 +243,9 @@ func (w *worker) receive() (r *Result) {
 	return r
 }
 
-// A batch of results is small enough that the worker neither runs out of jobs nor fills its pipe.
+// A batch of results is small enough that the worker does not fill its pipe.
 const (
-	batchSeeds = runAhead / 4
+	batchSeeds = 32
 	batchBytes = 16 << 10
 	batchDelay = 10 * time.Millisecond
 )

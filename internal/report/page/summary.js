@@ -148,7 +148,8 @@ function summary() {
 			${section('Evidence', evidenceList())}
 			${section('First difference from a passing run', difference())}
 			${diagnosis?.remark && html`<p class="note">${diagnosis.remark}</p>`}
-			${diagnosis?.complete === false && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
+			${report.diagnose && notice(`A full diagnosis takes about ${report.diagnose.cpu / 1e9}s of CPU time:`, command(report.diagnose.command))}
+			${diagnosis?.complete === false && !diagnosis.brief && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
 		</div><div>
 			${failures()}
 			${section('Notes', report.notes?.map(note => html`<p class="note">${note}</p>`))}

@@ -3,6 +3,7 @@ package triage
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -56,14 +57,23 @@ type Subject struct {
 	Findings []*report.Finding
 	Later    bool // another failure of each seed came first
 	Presumed bool // it probably has the cause of another subject
+
+	Reported  bool
+	Explained bool // see [report.Report.ExplainsItself]
 }
 
 // Subjects returns the groups, in the order in which they first occurred.
 func (s *Sorter) Subjects() []Subject {
 	var list []Subject
 	findings := s.findingsByGroup()
+	explained := map[cause.Symptom]bool{}
+	for _, r := range s.Reports {
+		name := s.nameOf(r.Symptom())
+		explained[name] = explained[name] || r.ExplainsItself()
+	}
 	for _, g := range s.groups {
 		subject := Subject{Seeds: g.Seeds, Findings: findings[g.symptom], Later: g.Later, Presumed: s.presumed(g) != nil}
+		subject.Explained, subject.Reported = explained[g.symptom]
 		for _, x := range g.samples {
 			subject.Samples = append(subject.Samples, *x.Sample)
 		}

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,12 +12,10 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/calls"
-	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep/calibration"
-	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
 )
@@ -76,11 +75,11 @@ func (h *harness) calibrate() {
 	running.Lock()
 	defer running.Unlock()
 	defer h.finish("because -dst.calibrate replaces the sweep")
-	end := cpu.Total() + calibrationBudget
-	if h.set.Budget != setting.Unset {
-		end = cpu.Total() + h.set.Budget
-	}
-	c := h.newCalibrator(func() bool { return cpu.Total() < end && h.mustStop() == "" })
+	h.sweep.Budget = cmp.Or(h.sweep.Budget, calibrationBudget)
+	c := h.newCalibrator(func() bool {
+		h.sweep.ShowStatus(fmt.Sprintf("calibrating, with %v of CPU time left", (h.sweep.Budget - h.used()).Round(time.Second)))
+		return !h.isLate(1) && h.mustStop() == ""
+	})
 	if errors.Is(c.Err, fs.ErrNotExist) {
 		c.Profile = new(calls.Profile)
 		c.Err = nil

@@ -3,16 +3,21 @@ package harness
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/setting"
 )
 
 // explain diagnoses a run. If its report is then the best one of its cause, the minimized run is saved.
@@ -52,7 +57,7 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 
 // observe adds the facts of a run to its report, which takes one more run.
 func (dg *diagnoser) observe(r *run, rep *report.Report) {
-	if r.out.RanAway() || !r.out.Repeats() || dg.timeLeft() < time.Second+2*r.took {
+	if r.out.RanAway() || !r.out.Repeats() || !dg.affords(r.took) {
 		return
 	}
 	dg.sweep.Enter(sweep.Diagnosing)
@@ -70,13 +75,10 @@ func (dg *diagnoser) observe(r *run, rep *report.Report) {
 	rep.Debug = dg.commandsOf(r.input).Debug
 }
 
-// diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none. The run
-// keeps a checkpoint only if the diagnosis is postponed.
+// diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none.
 func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget, lines int) *diagnose.Result {
-	from := r.checkpoint
-	r.checkpoint = nil
-	tooSlow := r.out.RanAway() && (r.out.Faults.Total == 0 || dg.opts.Tool != nil) // for what reruns could tell
-	if budget.Time == 0 || tooSlow || !r.out.Repeats() {
+	if budget.Time == 0 || !dg.isDiagnosable(r) {
+		dg.offerDiagnosis(r, rep)
 		return nil
 	}
 	dg.sweep.Enter(sweep.Diagnosing)
@@ -104,20 +106,13 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 	})
 	defer runs.Close()
 	d, err := diagnose.Diagnose(diagnose.Case{
-		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Checkpoint: from,
+		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Minimal: dg.isMinimal(r),
 		Suspects: dg.sweep.Suspects(cause.Of(&r.out.Failures[0])),
 		Budget:   budget, Waited: dg.expense.usualWait(), Progress: dg.console.progress(r),
 	})
 	dg.sweep.ClearProgress()
 	if otherPanic != nil {
 		rep.Notes = append(rep.Notes, fmt.Sprintf("a rerun with fewer faults or operations has another failure, at %v: %s", otherPanic.Place, cause.Summary(otherPanic.Message)))
-	}
-	if postponed, ok := errors.AsType[*diagnose.PostponedError](err); ok {
-		r.checkpoint = postponed.Checkpoint
-		if dg.set.Verbose >= 1 {
-			dg.console.say(dg.t, fmt.Sprintf("postponed seed %d: %s", r.Seed, postponed.Passes))
-		}
-		return nil
 	}
 	if errors.Is(err, diagnose.ErrNeedsNoFault) { // its row has a diagnosis
 		return nil
@@ -143,5 +138,34 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 	}
 	dg.reporter.noteEarlierFailure(r, rep, d.Outcome)
 	dg.suggestContinuing(rep, rep.Rerun)
+	if d.Diagnosis.Brief {
+		dg.offerDiagnosis(r, rep)
+	}
 	return d
+}
+
+// isDiagnosable reports whether reruns can explain a run. Those of a runaway are too slow, unless they remove faults.
+func (dg *diagnoser) isDiagnosable(r *run) bool {
+	tooSlow := r.out.RanAway() && (r.out.Faults.Total == 0 || dg.opts.Tool != nil)
+	return r.out.Repeats() && !tooSlow
+}
+
+// isMinimal reports whether a run is that of a saved failure which a sweep would not replace by a smaller one.
+func (dg *diagnoser) isMinimal(r *run) bool {
+	isSavedRun := r.file != nil && !r.searched && r.variation == 0 && !r.file.OldRun
+	return isSavedRun && dg.sweeping() && dg.set.Shrink == setting.Unset
+}
+
+// offerDiagnosis adds to a report the command that diagnoses its run. It sets aside the failures that come first.
+func (dg *diagnoser) offerDiagnosis(r *run, rep *report.Report) {
+	if dg.set.Shrink == 0 || dg.opts.Tool != nil || !dg.isDiagnosable(r) {
+		return
+	}
+	words := []string{rep.Rerun}
+	for _, f := range r.out.SetAside {
+		if f.At <= rep.Failures[0].At && !dg.opts.known(&f) {
+			words = append(words, rerun.Word("-dst.known="+regexp.QuoteMeta(text.FirstLine(f.Message))))
+		}
+	}
+	rep.Diagnose = &report.Offer{Command: strings.Join(slices.Compact(words), " "), CPU: dg.priceOf(r).Expected().Round(time.Second)}
 }

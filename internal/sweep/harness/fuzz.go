@@ -79,6 +79,7 @@ func (h *harness) pursueOldInput(target string, old input) (in input, lost strin
 	if h.runner.rerun(old.Seed, h.request(old)).Failed() {
 		return old, ""
 	}
+	h.begin(sweep.New, nil)
 	ofSeed := func(seed uint64) input { return input{Run: report.Run{Seed: seed}, bytes: noChanges()} }
 	seed, found, extent := h.regressions.search(fuzzSearchSeeds, ofSeed, func(*event.Failure) bool { return true })
 	note := fmt.Sprintf("%s is out of date: %s", path.Join(corpusDir, h.t.Name()), oldRunDoubt)

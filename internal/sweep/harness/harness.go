@@ -57,7 +57,6 @@ type harness struct {
 	replayed  bool          // a saved failure has run
 	runaway   bool          // a seed exceeded a resource limit
 	overruns  uint64        // seeds that have exceeded a limit without ending the sweep
-	allowed   time.Duration // by go test's -timeout, at the start
 	raceMark  time.Duration // the sweep's CPU time when nextRemote last returned
 	cutOff    *sweep.Result // of the seed that has outlasted -dst.time, or nil
 }
@@ -189,7 +188,6 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	stopped := h.runSweep()
 	h.diagnoser.ensureReports()
 	h.diagnoser.checkOpening()
-	h.diagnoser.noteUndiagnosed()
 	h.checkCleanups()
 	if stopped == "" {
 		h.conclude()
@@ -221,6 +219,11 @@ func (h *harness) replaySaved() {
 func (h *harness) replay(f *saved.Failure) {
 	in := inputOf(f)
 	h.t.Run(in.Subtest(), func(t *testing.T) {
+		if h.replayed && h.hasUsed(1) {
+			h.regressions.searches.cutShort = true
+			h.console.notice(notice.SeedsSkipped.With("the time was up before " + f.Path + " could run"))
+			t.SkipNow()
+		}
 		h.replayed = true
 		defer func() {
 			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
@@ -245,7 +248,9 @@ func (h *harness) runSweep() string {
 		stopped, more := h.runSeeds()
 		h.diagnoser.round.paused = more
 		if h.sweep.Budget > 0 {
-			h.pool.Close() // so that the CPU time of the workers is final
+			h.pool.Close()              // so that the CPU time of the workers is final
+			h.diagnoser.ensureReports() // since diagnoses may take the rest
+			h.diagnoser.checkOpening()
 		}
 		h.diagnoser.diagnoseSamples()
 		if !more || !h.hasSeedsLeft() {
@@ -259,9 +264,10 @@ func (h *harness) runSeeds() (stopped string, more bool) {
 	h.t.Helper()
 	s := h.sweep
 	h.diagnoser.round = round{began: time.Now(), cpu: h.used()} //dst:ignore wallclock outside of worlds
+	due := h.replayed && h.hasUsed(1)
 	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive); i++ {
-		if s.TimeIsUp() && !h.pool.OwesFailure() {
-			break
+		if (due || s.TimeIsUp()) && !h.pool.Drain() {
+			return "", !s.TimeIsUp()
 		}
 		if stopped = h.mustStop(); stopped != "" {
 			h.t.Logf("dst: stopped %s\n%v", stopped, s)
@@ -274,9 +280,7 @@ func (h *harness) runSeeds() (stopped string, more bool) {
 		}
 		s.Done = i + 1
 		s.ShowProgress()
-		if h.diagnoser.areDue() && !h.pool.OwesFailure() {
-			return "", !s.TimeIsUp()
-		}
+		due = due || h.diagnoser.areDue()
 	}
 	return "", false
 }

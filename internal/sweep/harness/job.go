@@ -3,7 +3,6 @@ package harness
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/planner"
 	"github.com/dstkit/dst/internal/sweep/testbin"
@@ -58,14 +56,18 @@ func (dg *diagnoser) budget() planner.Budget {
 // limitFor returns the limit for the diagnosis of a run that waits for no sweep.
 func (dg *diagnoser) limitFor(r *run) diagnose.Budget {
 	b := dg.budget()
-	price := b.PriceOf(cause.Of(&r.out.Failures[0]), r.result.Took)
-	if r.out.Busy { // a rerun leaves out the experiments that have judged a livelock
-		price.Rerun = min(price.Rerun, r.took)
-	}
 	if r.out.Expected { // it ends the search
 		b.SeedsLeft = 0
 	}
-	return planner.Alone(price, b)
+	return planner.Alone(dg.priceOf(r), b)
+}
+
+func (dg *diagnoser) priceOf(r *run) planner.Price {
+	price := dg.budget().PriceOf(cause.Of(&r.out.Failures[0]), r.result.Took)
+	if r.out.Busy { // a rerun leaves out the experiments that have judged a livelock
+		price.Rerun = min(price.Rerun, r.took)
+	}
+	return price
 }
 
 // areDue reports whether the seeds should make way for diagnoses.
@@ -77,15 +79,15 @@ func (dg *diagnoser) areDue() bool {
 	if s.Budget == 0 && s.Count.Failed == 0 || time.Since(dg.round.checked) < interval {
 		return false
 	}
-	due := planner.AreDue(s.Subjects(), dg.budget())
+	due := planner.AreDue(s.Subjects, dg.budget())
 	dg.round.checked = time.Now()
 	return due
 }
 
-// charged calls f, and adds its times to those of the diagnoses. It returns its CPU time.
+// charged calls f, and adds its times to those of the diagnoses.
 //
 //dst:ignore wallclock outside of worlds
-func (dg *diagnoser) charged(reason planner.Reason, f func()) time.Duration {
+func (dg *diagnoser) charged(reason planner.Reason, f func()) {
 	start := time.Now()
 	before := dg.used()
 	f()
@@ -98,7 +100,6 @@ func (dg *diagnoser) charged(reason planner.Reason, f func()) time.Duration {
 	if dg.set.Verbose >= 1 && dg.set.Shrink != 0 {
 		dg.console.say(dg.t, fmt.Sprintf("the diagnosis of seed %d took %v of CPU time", dg.sweep.Current.Seed, cpu.Round(time.Millisecond)))
 	}
-	return cpu
 }
 
 // reportExpected explains the first expected failure, if the user is likely to look.
@@ -125,20 +126,15 @@ func (dg *diagnoser) reportFailure(t *testing.T, r *run) {
 	diagnosesNow := r.file != nil || first && !dg.sweeping()
 	if first && !diagnosesNow {
 		dg.observe(r, rep)
-	}
-	if first || s.Count.Failed <= maxReports {
-		dg.reporter.writeFiles(t, r, rep)
+		dg.offerDiagnosis(r, rep)
 	}
 	if first {
+		dg.reporter.writeFiles(t, r, rep)
 		s.AddReport(rep)
 	}
 	dg.console.announce(t, rep, first && !r.result.Announced)
 	if diagnosesNow {
-		budget := dg.limitFor(r)
-		if budget.Time == 0 && dg.set.Shrink != 0 && dg.opts.Tool == nil {
-			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; raise the limit of -dst.budget, -dst.shrink or -timeout")
-		}
-		dg.charged(planner.FirstOfMessage, func() { dg.explain(t, r, rep, budget) })
+		dg.charged(planner.FirstOfMessage, func() { dg.explain(t, r, rep, dg.limitFor(r)) })
 	}
 }
 
@@ -155,14 +151,12 @@ func (dg *diagnoser) diagnoseSamples() {
 		if !ok {
 			return
 		}
-		var checkpoint *shrink.Checkpoint
-		cpu := dg.charged(job.Reason, func() { checkpoint = dg.runJob(job) })
-		dg.spent.Postponed = planner.Postpone(dg.spent.Postponed, job, checkpoint, cpu)
+		dg.charged(job.Reason, func() { dg.runJob(job) })
 	}
 }
 
-// runJob diagnoses a sample. If that is postponed, it returns the checkpoint.
-func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
+// runJob diagnoses a sample.
+func (dg *diagnoser) runJob(job planner.Job) {
 	x := job.Sample
 	s := dg.sweep
 	s.Current = report.Run{Seed: x.Seed}
@@ -171,9 +165,8 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 	defer s.Enter(sweep.Idle)
 	r := dg.runner.runAgain(inputOfSample(x))
 	if r.out.Failed() && cause.Of(&r.out.Failures[0]).Same(x.Symptom) {
-		r.checkpoint = job.Checkpoint
 		dg.explain(dg.t, r, dg.reporter.newReport(r), job.Limit)
-		return r.checkpoint
+		return
 	}
 	if dg.set.Diagnose != "" {
 		dg.console.notice(notice.NotRepeated.With(x.Seed, testbin.Code()))
@@ -187,7 +180,6 @@ func (dg *diagnoser) runJob(job planner.Job) *shrink.Checkpoint {
 	if !x.Later() && errors.Is(err, diagnose.ErrNotReproduced) { // ignoring the earlier failures can change a run
 		dg.compareOnce(r.input, x.Symptom)
 	}
-	return nil
 }
 
 // ensureReports adds a report for each row that has none, because its seeds shared the row of another
@@ -200,7 +192,7 @@ func (dg *diagnoser) ensureReports() {
 	running.Lock()
 	defer running.Unlock()
 	for _, x := range s.Unreported() {
-		if len(s.Reports) >= maxReports || dg.timeLeft() < time.Second+2*dg.longest {
+		if len(s.Reports) >= maxReports || !dg.affords(dg.longest) {
 			continue
 		}
 		s.Current = report.Run{Seed: x.Seed}
@@ -208,23 +200,10 @@ func (dg *diagnoser) ensureReports() {
 		if r := dg.runner.runAgain(inputOfSample(x)); r.out.Failed() {
 			rep := dg.reporter.newReport(r)
 			dg.observe(r, rep)
+			dg.offerDiagnosis(r, rep)
 			dg.reporter.writeFiles(dg.t, r, rep)
 			s.AddReport(rep)
 		}
 		s.Enter(sweep.Idle)
-	}
-}
-
-// noteUndiagnosed adds a note to the reports of the messages for which the budget has not sufficed.
-func (dg *diagnoser) noteUndiagnosed() {
-	if !dg.sweeping() || dg.set.Shrink == 0 {
-		return
-	}
-	open := planner.Wanted(dg.sweep.Subjects(), dg.budget())
-	for _, rep := range dg.sweep.Reports {
-		needed := func(t planner.Task) bool { return rep.Symptom().Same(t.Symptom) }
-		if rep.Diagnosis == nil && slices.ContainsFunc(open, needed) {
-			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
-		}
 	}
 }

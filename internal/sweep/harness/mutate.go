@@ -45,6 +45,10 @@ func (h *harness) tryMutation(m mutation) (verdict string) {
 			h.t.Fail()
 			return "unknown: stopped " + why
 		}
+		if h.isLate(1) {
+			return fmt.Sprintf("unknown: the time was up after %s", text.Count(i, "seed"))
+		}
+		h.sweep.ShowStatus(fmt.Sprintf("%s: %d of %d seeds", m.effect, i, h.sweep.Seeds.Len()))
 		seed, _ := h.sweep.Seeds.At(i)
 		o := h.runner.rerun(seed, trial.Input{Mode: h.opts.Mode, Mutation: m.kind})
 		if o.Failed() {

@@ -25,7 +25,7 @@ func (rn *runner) noteOpening(r *run) {
 	}
 }
 
-// checkOpening repeats that run after a sweep with failures. If the body has filled a cache in it, all
+// checkOpening repeats that run once seeds have failed. If the body has filled a cache in it, all
 // later runs agree with each other, but not with a rerun command or a saved failure, which run first.
 func (dg *diagnoser) checkOpening() {
 	rn := dg.runner
@@ -35,9 +35,10 @@ func (dg *diagnoser) checkOpening() {
 	if !diagnoses || first == nil || !first.repeatable {
 		return
 	}
-	if s.Crashes > 0 || rn.timeLeft() < time.Second+2*first.took {
+	if s.Crashes > 0 || !rn.affords(first.took) {
 		return
 	}
+	first.repeatable = false // once is enough
 	running.Lock()
 	defer running.Unlock()
 	s.Current = first.Run
@@ -56,7 +57,7 @@ func (dg *diagnoser) checkOpening() {
 	if len(rn.comparisons) == 0 {
 		where = rn.compareRuns(first.Seed, first.request)
 	}
-	rn.t.Logf("dst: seed %d ran differently at the end of the sweep, so rerun commands and saved failures may pass; "+
+	rn.t.Logf("dst: seed %d ran differently later in the sweep, so rerun commands and saved failures may pass; "+
 		"if the body fills a cache of a package on first use, make that call once before dst.Run, or on a host; "+
 		"if it changes a variable of the test, reset that in the body\n%s", first.Seed, where)
 }

@@ -38,6 +38,7 @@ func adviceFor(f *saved.Failure) string {
 // the failure is looked for in variations of its scenario, and then in other seeds.
 func (rg *regressions) pursue(t *testing.T, r *run) *run {
 	f := r.file
+	rg.announceCost(r)
 	conclude := func(r *run, result report.Replay, note string) *run {
 		r.result.Run.Replay, r.note = result, note
 		return r
@@ -54,13 +55,13 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 	// The run may have grown since it was saved, so that its seed now leaves out the check that failed.
 	in := r.input
 	in.thorough = true
-	if r.out.Optional && rg.runner.rerun(in.Seed, rg.request(in)).Failed() {
+	if r.out.Optional && rg.hasTime() && rg.try(in).Failed() {
 		return conclude(rg.runner.confirm(t, in), report.Applied, "")
 	}
 	doubt := doubtOf(f, r.out)
-	for f.Scenario != nil && in.variation < variations(r.out) {
+	for f.Scenario != nil && in.variation < variations(r.out) && rg.hasTime() {
 		in.variation++
-		o := rg.runner.rerun(in.Seed, rg.request(in))
+		o := rg.try(in)
 		if o.Failed() {
 			return conclude(rg.runner.confirm(t, in), report.Applied, "the saved run passes, but its scenario fails with other timing")
 		} else if doubtOf(f, o) == "" && o.Summary().Passed {
@@ -122,9 +123,9 @@ func (rg *regressions) needsAvoided(in input, o *trial.Outcome) bool {
 
 // pointSearches returns how many runs searchPoints makes, given the saved run and the doubt about it.
 func (rg *regressions) pointSearches(o *trial.Outcome, doubt string) uint64 {
-	const verifying, variationsPerSearch = 100, 4
+	const variationsPerSearch = 4
 	if rg.set.Verify {
-		return verifying
+		return verifyingSearches
 	}
 	if doubt != "" { // the search of seeds follows, and replaces the file
 		return 0
@@ -139,15 +140,14 @@ func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit inpu
 	if f.Scenario == nil {
 		return input{}, false
 	}
-	reserve := rg.timeLeft() / 2 // of go test's -timeout, for the seeds
-	for n := uint64(1); n <= searches && rg.timeLeft() > reserve; n++ {
+	for n := uint64(1); n <= searches && rg.hasTime(); n++ {
 		in := inputOf(f)
 		in.Seed += n % 2 * n
 		in.searched = true
 		in.thorough = true
 		plan, cues := shrink.Resample(f.Scenario, n)
 		in.aimed = &trial.Input{Plan: plan, Scenario: cues}
-		o := rg.runner.rerun(in.Seed, rg.request(in))
+		o := rg.try(in)
 		if !o.Failed() {
 			continue
 		}
@@ -156,7 +156,7 @@ func (rg *regressions) searchPoints(f *saved.Failure, searches uint64) (hit inpu
 			continue
 		}
 		in.aimed = &trial.Input{Plan: plan.Taking(o.Taken), Scenario: o.Taken}
-		if !rg.runner.rerun(in.Seed, rg.request(in)).Failed() {
+		if !rg.try(in).Failed() {
 			continue
 		}
 		if isSaved {
@@ -215,10 +215,31 @@ type searchRun struct {
 // A searchLog holds the runs that the searches of a test share.
 type searchLog struct {
 	failures map[searchRun]event.Failure // of each run, if any
-	took     time.Duration
+	took     time.Duration               // in searches of seeds
+	runs     uint64
+	cutShort bool // some run was left out for lack of time
 }
 
 func newSearchLog() *searchLog { return &searchLog{failures: map[searchRun]event.Failure{}} }
+
+// hasTime reports whether a search may make another run, and notes if it may not. Unless the searches are the
+// point of the sweep, they leave half of each limit to its seeds.
+func (rg *regressions) hasTime() bool {
+	share := 0.5
+	if rg.set.Verify || len(rg.sweep.Seeds) == 0 {
+		share = 1
+	}
+	ok := !rg.isLate(share) && rg.timeLeft() > rg.allowed/2
+	rg.searches.cutShort = rg.searches.cutShort || !ok
+	return ok
+}
+
+// try makes a run of a search.
+func (rg *regressions) try(in input) *trial.Outcome {
+	rg.searches.runs++
+	rg.sweep.ShowStatus("searching for a saved failure: " + text.Count(rg.searches.runs, "run"))
+	return rg.runner.rerun(in.Seed, rg.request(in))
+}
 
 // search runs the inputs from 0 to total until one has a wanted failure. It settles for another failure if
 // there is none, and then, as without any, says how far it got.
@@ -226,18 +247,16 @@ func newSearchLog() *searchLog { return &searchLog{failures: map[searchRun]event
 //dst:ignore wallclock outside of worlds
 func (rg *regressions) search(total uint64, nth func(uint64) input, wanted func(*event.Failure) bool) (seed uint64, found bool, extent string) {
 	var ran uint64
-	reserve := rg.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
 		in := nth(i)
-		req := rg.request(in)
-		key := searchRun{in.Seed, req.Mode}
+		key := searchRun{in.Seed, rg.request(in).Mode}
 		failure, known := rg.searches.failures[key]
 		if !known {
-			if rg.searches.took > searchTime && !rg.set.Verify || rg.timeLeft() < reserve {
+			if rg.searches.took > searchTime && !rg.set.Verify || !rg.hasTime() {
 				break
 			}
 			start := time.Now()
-			if o := rg.runner.rerun(key.seed, req); o.Failed() {
+			if o := rg.try(in); o.Failed() {
 				failure = o.Failures[0]
 				failure.Detail = "" // it may be large
 			}

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	maxReports = 100 // of a test, and failed seeds that get a report file
+	maxReports = 100 // of a test
 	maxListed  = 1   // failed seeds whose subtests and logs are shown without -v, unless a failure is new
 
 	diagnosisLines = 10

@@ -16,7 +16,6 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/coverage"
@@ -49,8 +48,7 @@ type run struct {
 
 	settled trial.Input // of out, after its appeals
 
-	checkpoint *shrink.Checkpoint // of its diagnosis, while that is postponed
-	unrelated  bool               // its failure turned up in the search for another, saved one
+	unrelated bool // its failure turned up in the search for another, saved one
 }
 
 // executeOnce runs a seed; every run goes through it. What the body reports through testing.T becomes

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/report"
@@ -15,8 +14,8 @@ import (
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
-// nextSeed runs the next seed, or takes its result from a worker. A seed that fails in a worker
-// runs again in this process, since its report needs more than a worker sends.
+// nextSeed runs the next seed, or takes its result from a worker. A seed with a new failure runs again in
+// this process, since its report needs more than a worker sends.
 func (h *harness) nextSeed() {
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
 	in := input{Run: report.Run{Seed: seed}}
@@ -40,9 +39,6 @@ func (h *harness) nextSeed() {
 		return
 	}
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
-		if remote != nil && h.wouldOverrun(remote.Took) {
-			h.pool.Close()
-		}
 		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
 		var passed bool
 		if remote == nil && h.quiet && h.sweep.Done >= h.opts.Seeds {
@@ -68,8 +64,8 @@ func (h *harness) nextSeed() {
 	})
 }
 
-// isOldNews reports whether a seed that has failed in a worker is too slow to run again only for its
-// report file, since an earlier seed has had its message.
+// isOldNews reports whether a seed that has failed in a worker needs no report, since an earlier seed
+// has had its failure.
 func (h *harness) isOldNews(r *sweep.Result) bool {
 	// A run beyond a limit may have to end the sweep.
 	special := func(f event.Failure) bool {
@@ -80,9 +76,7 @@ func (h *harness) isOldNews(r *sweep.Result) bool {
 	if r.Run.Verdict != report.Failed || !repeats || h.opts.Tool != nil {
 		return false
 	}
-	first := &r.Run.Failures[0]
-	slow := r.Run.Steps > diagnose.ManySteps && h.sweep.Count.Failed >= maxListed
-	return (slow || first.IsSpin()) && !h.sweep.IsNew(cause.Of(first))
+	return !h.sweep.IsNew(cause.Of(&r.Run.Failures[0]))
 }
 
 // runTest runs an input as the test t and reports the result. Remote is its result in a worker,

@@ -36,6 +36,7 @@ type session struct {
 	fuzzing   bool
 	requested bool          // the user chose the seeds
 	raceBuild string        // the binary for -dst.race, or ""
+	allowed   time.Duration // by go test's -timeout, at the start
 	longest   time.Duration // real time of the slowest run
 	baseCPU   time.Duration // the difference between Pool.CPU and the sweep's CPU time
 
@@ -93,17 +94,26 @@ func (se *session) used() time.Duration {
 	return se.sweep.CPU
 }
 
-// wouldOverrun reports whether the budget is spent if the workers go on during a run of this process.
-func (se *session) wouldOverrun(run time.Duration) bool {
-	cost := run * time.Duration(se.pool.Size()+1)
-	return se.sweep.Budget > 0 && se.used()+cost > se.sweep.Budget
+// hasUsed reports whether the sweep has used a share of -dst.budget.
+func (se *session) hasUsed(share float64) bool {
+	return se.sweep.Budget > 0 && float64(se.used()) >= share*float64(se.sweep.Budget)
+}
+
+// isLate is like hasUsed, and also applies to -dst.time.
+func (se *session) isLate(share float64) bool {
+	left := time.Until(se.sweep.Until) //dst:ignore wallclock outside of worlds
+	return se.hasUsed(share) || !se.sweep.Until.IsZero() && float64(left) < (1-share)*float64(se.set.Time)
+}
+
+// affords reports whether -dst.budget and go test's -timeout allow a further run that takes some time.
+func (se *session) affords(run time.Duration) bool {
+	return !se.hasUsed(1) && se.timeLeft() >= time.Second+2*run
 }
 
 // hasSeedsLeft reports whether the sweep would go on after its diagnoses so far.
 func (se *session) hasSeedsLeft() bool {
-	s := se.sweep
-	const tenth = 10
-	return len(s.Left()) > 0 && !s.TimeIsUp() && (s.Budget == 0 || s.Budget-se.used() > s.Budget/tenth)
+	const nearlyAll = 0.95 // the rest is not worth new workers
+	return len(se.sweep.Left()) > 0 && !se.sweep.TimeIsUp() && !se.hasUsed(nearlyAll)
 }
 
 // pageDir returns the directory for the pages about the whole sweep.

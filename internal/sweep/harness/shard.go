@@ -78,6 +78,5 @@ func (h *harness) diagnoseResults() {
 	h.diagnoser.expense.waits = []time.Duration{outcome.Count.Wait}
 	h.diagnoser.diagnoseSamples()
 	h.diagnoser.ensureReports()
-	h.diagnoser.noteUndiagnosed()
 	h.finish("")
 }

@@ -94,12 +94,10 @@ func (h *harness) endUnrepeated(t *testing.T, local *run, remote *sweep.Result) 
 	first := s.IsNew(rep.Symptom()) && len(s.Reports) < maxReports
 	h.diagnoser.compareOnce(local.input, rep.Symptom())
 	h.addComparison(rep)
-	if first || s.Count.Failed <= maxReports {
+	if first {
 		// The worker has sent too little for the usual text.
 		format := func() string { return rep.Block() + "\n\n" + text.Printable(rep.Failures[0].Detail) }
 		h.reporter.writeFilesWith(t, local.input, rep, format)
-	}
-	if first {
 		s.AddReport(rep)
 	}
 	h.console.announce(t, rep, first && !remote.Announced)

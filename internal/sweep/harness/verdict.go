@@ -40,12 +40,8 @@ func (h *harness) conclude() {
 	case h.opts.Expect != nil || h.t.Failed():
 	case n.Known > 0:
 		h.concludeKnown()
-	case h.verified != "" && n.Skipped > 0:
-		h.console.notice(notice.VerifySkipped.With(fmt.Sprintf("%d of %s were skipped", n.Skipped, text.Count(n.Ran, "seed"))))
-	case h.verified != "" && h.opts.Profile != "":
-		h.console.notice(notice.VerifySkipped.With("all fresh seeds had the profile " + h.opts.Profile))
-	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
-		h.console.show(h.verified)
+	case h.verified != "":
+		h.concludeVerification()
 	}
 }
 

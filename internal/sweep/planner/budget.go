@@ -26,7 +26,10 @@ const (
 	fixedRuns = 4
 	fullRuns  = 4
 
-	hardFactor = maxFruitless / usualRuns // how much longer a hard diagnosis takes
+	hardFactor = 8   // how much longer a hard diagnosis takes
+	fruitless  = 150 // reruns without a gain, after which the search of a slow run gives up
+
+	diagnosisShare = 5 // of -dst.budget, they get one part in so many; see Budget.favorsSeeds
 
 	longSweep = 5 * time.Minute // may be interrupted, so it does not leave all diagnoses to its end
 )
@@ -56,8 +59,11 @@ type Spent struct {
 	Real      time.Duration // of the diagnoses
 	Diagnosis time.Duration // their CPU time
 	Optional  time.Duration // the part of it for the reason Confirm
-	Postponed []Task
 }
+
+// favorsSeeds reports whether further seeds would use the CPU time that diagnoses leave. Those then have a share,
+// which only the saved failures of new rows may exceed.
+func (b Budget) favorsSeeds() bool { return b.CPU > 0 && b.SeedsLeft > 0 && b.Shrink == setting.Unset }
 
 func (b Budget) meanSeed() time.Duration {
 	return b.SeedTime / time.Duration(max(b.Ran, 1)) //nolint:gosec // so many never run
@@ -84,34 +90,23 @@ func (b Budget) priceOf(x report.Sample) Price { return b.PriceOf(x.Symptom, x.T
 // fixed returns the time that a diagnosis takes even without a budget.
 func (p Price) fixed() time.Duration { return fullRuns*p.Full + fixedRuns*p.Rerun }
 
-// expected returns the time that a diagnosis usually takes.
-func (p Price) expected() time.Duration {
+// Expected returns the time that a diagnosis usually takes.
+func (p Price) Expected() time.Duration {
 	return min(max(usualRuns*p.Rerun, 2*time.Second), 90*time.Second) + fullRuns*p.Full
 }
 
 // fits reports whether a diagnosis has a chance to finish within a limit.
 func (p Price) fits(limit diagnose.Budget) bool {
-	return min(limit.Time, cmp.Or(limit.CPU, limit.Time)) > usualRuns*p.Rerun/2
+	return min(limit.Time, cmp.Or(limit.Saving, limit.CPU, limit.Time)) > usualRuns*p.Rerun/2
 }
 
-// costOfClosing returns the time for the closing turns of some tasks.
-func (b Budget) costOfClosing(tasks []Task) (sum time.Duration) {
-	for _, t := range tasks {
-		if p := b.priceOf(t.Sample); !p.runaway { // the report of one costs as much as many turns
-			sum += p.fixed() * 3 / 2
-		}
-	}
-	return sum
-}
-
-// limit returns the limits for a diagnosis. Others is the expected cost of the diagnoses that have yet
-// to follow, and closing that of the closing turns. The result has no time if there is too little.
-func (b Budget) limit(p Price, others, closing time.Duration) diagnose.Budget {
-	own := p.expected()
-	var limit diagnose.Budget
+// limit returns the limits for a task. Others is the expected cost of the diagnoses that have yet to follow.
+// The result has no time if there is too little.
+func (b Budget) limit(t Task, p Price, others time.Duration) diagnose.Budget {
+	own := p.Expected()
+	limit := diagnose.Budget{Screen: t.Screen, Spare: t.Spare, Fruitless: fruitless}
 	// Where the time does not suffice for all, a few complete diagnoses are better than many partial ones.
 	share := func(left time.Duration) time.Duration {
-		left -= closing
 		limit.Tight = limit.Tight || b.Sweeping && left < 3*own+hardFactor*others
 		if others > 0 {
 			fair := time.Duration(float64(left) * float64(own) / float64(own+others))
@@ -125,20 +120,37 @@ func (b Budget) limit(p Price, others, closing time.Duration) diagnose.Budget {
 	}
 	if b.Shrink != setting.Unset {
 		left = min(left, b.Shrink-b.Real)
-	} else if b.CPU == 0 {
-		limit.CPU = min(share(maxDiagnoses-b.Diagnosis), maxDiagnosis)
-	}
-	if b.CPU > 0 {
-		limit.CPU = share(b.CPU - b.Used)
 	}
 	limit.Time = share(left)
-	limitsCPU := b.Shrink == setting.Unset || b.CPU > 0
-	affordsPage := !p.runaway && left > 0 && b.Timeout > p.fixed()
+	hasCPU := true
+	switch whole := b.CPU - b.Used; {
+	case b.favorsSeeds():
+		limit.CPU = share(min(whole, b.CPU/diagnosisShare-b.Diagnosis))
+		limit.Saving = limit.CPU
+		if t.First {
+			limit.Saving = share(whole)
+		}
+		if t.Explained || limit.CPU == 0 {
+			limit.CPU = 1
+		}
+		hasCPU = limit.Saving > 0
+	case b.CPU > 0:
+		limit.CPU = share(whole)
+		hasCPU = limit.CPU > 0
+	case b.Shrink == setting.Unset:
+		limit.CPU = min(share(maxDiagnoses-b.Diagnosis), maxDiagnosis)
+		hasCPU = limit.CPU > 0
+	}
+	if limit.Tight || t.Spare {
+		limit.Fruitless /= 2
+	}
+	affordsFile := !p.runaway && left > 0 && b.Timeout > p.fixed()
 	switch {
-	case limit.Time > 0 && (limit.CPU > 0 || !limitsCPU):
+	case !hasCPU:
+	case limit.Time > 0:
 		return limit
-	case b.Real == 0 && affordsPage:
-		return diagnose.Budget{Time: 1} // the first failure at least gets its page
+	case b.Real == 0 && affordsFile:
+		return diagnose.Budget{Time: 1} // the first failure is at least saved
 	}
 	return diagnose.Budget{}
 }

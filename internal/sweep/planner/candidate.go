@@ -1,8 +1,10 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/triage"
 )
@@ -30,6 +32,35 @@ const (
 	Confirm               // the seed differs from the earlier ones, but may well have their cause; it is optional
 )
 
+// A Task is the diagnosis of a sample.
+type Task struct {
+	report.Sample
+	Reason    Reason
+	First     bool // of its row, which has no saved failure yet
+	Explained bool // its row needs no diagnosis to be understood
+	Spare     bool // another seed can follow, if this one keeps many faults
+	Screen    bool // it is diagnosed only if it needs its faults
+}
+
+// urgency is the task's reason, or a later one for a runaway, whose reruns are slowest.
+func (t Task) urgency() Reason {
+	if t.Symptom.Kind == event.Runaway {
+		return max(t.Reason, Unexplained)
+	}
+	return t.Reason
+}
+
+// compareTasks puts urgent tasks first, and among those the ones whose facts explain nothing.
+func compareTasks(a, b Task) int {
+	rank := func(t Task) Reason {
+		if t.Explained {
+			return 2*t.urgency() + 1
+		}
+		return 2 * t.urgency()
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), report.CompareSamples(&a.Sample, &b.Sample))
+}
+
 // candidate returns the seed of a row that is diagnosed next, if the row needs another.
 func candidate(row triage.Subject) (Task, bool) {
 	t, ok := nextSeed(row)
@@ -40,6 +71,8 @@ func candidate(row triage.Subject) (Task, bool) {
 	case row.Later:
 		t.Reason = max(t.Reason, Sequel)
 	}
+	t.First = len(row.Findings) == 0 && t.Reason != Confirm
+	t.Explained = row.Explained
 	return t, ok
 }
 
@@ -58,7 +91,7 @@ func nextSeed(row triage.Subject) (Task, bool) {
 	case len(findings) == 0:
 		return Task{Sample: samples[0], Reason: FirstOfMessage, Spare: spare}, true
 	case len(resolved) == 0:
-		return Task{Sample: samples[0], Reason: Retry}, true
+		return Task{Sample: samples[0], Reason: Retry, Spare: spare}, true
 	}
 	// lacking returns the index of the first sample that no cause fits, or -1.
 	lacking := func(fits func(*report.Finding, report.Sample) bool) int {

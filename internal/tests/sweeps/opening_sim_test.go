@@ -29,6 +29,6 @@ func init() {
 // Seed 3 fails in the sweep, but passes under its rerun command.
 func TestSweepNoticesThatItsFirstRunDiffers(t *testing.T) {
 	t.Parallel()
-	child.RunIn(t, t.TempDir(), "lazy cache", nil, diagnosed).Has(t, "a write was lost", "ran differently at the end", "first differ at step")
-	child.RunIn(t, t.TempDir(), "lazy cache", []string{"FILLED=1"}, diagnosed).Has(t, "a write was lost").HasNot(t, "ran differently at the end")
+	child.RunIn(t, t.TempDir(), "lazy cache", nil, diagnosed).Has(t, "a write was lost", "ran differently later", "first differ at step")
+	child.RunIn(t, t.TempDir(), "lazy cache", []string{"FILLED=1"}, diagnosed).Has(t, "a write was lost").HasNot(t, "ran differently later")
 }

@@ -162,7 +162,7 @@ func TestReplacedFileIsNoCache(t *testing.T) {
 	p.run("-dst.seed=1").Has(t)
 	unminimized := strings.Replace(p.read(file), "\nend", "\nall fault\nend", 1)
 	p.write(file, unminimized)
-	p.run("-dst.seeds=2").Has(t).HasNot(t, "ran differently at the end")
+	p.run("-dst.seeds=2").Has(t).HasNot(t, "ran differently later")
 	if p.read(file) == unminimized {
 		t.Error("the file was not replaced")
 	}
