@@ -37,6 +37,9 @@ type Subject struct {
 func (p *Process) Report(who Subject, c Circumstances) {
 	s, host := p.service.sup, p.service.host
 	p.replica = cmp.Or(who.ReplicaOf, host)
+	if p.Verdict.Seed != Excused && p.Verdict.Seed != Unexpected {
+		return
+	}
 	r := &report{process: p, boot: who.Boot, failedStop: c.FailedStop}
 	p.report = r
 	if p.End.Failure != nil && who.Task == "" {
@@ -53,9 +56,7 @@ func (p *Process) Report(who Subject, c Circumstances) {
 
 	// A fault-free run has no stop by Chaos or by the test, so it cannot have this one.
 	r.needsControl = p.Verdict.Seed == Excused && !c.BadDisk && !c.FailedStop && c.Policy == OnFailure
-	if p.Verdict.Seed == Excused || p.Verdict.Seed == Unexpected {
-		s.reports = append(s.reports, r)
-	}
+	s.reports = append(s.reports, r)
 }
 
 // describe words the failure for an exit.
