@@ -24,6 +24,11 @@ type Stream struct {
 // NewStream returns the stream that follows from a seed and some names, such as a kind of
 // decision and a host.
 func NewStream(seed uint64, names ...string) *Stream {
+	h := hashNames(seed, names) // apart, so that this is inlined and a short-lived stream is not allocated
+	return &Stream{state: h, base: h}
+}
+
+func hashNames(seed uint64, names []string) uint64 {
 	h := mix(seed ^ 0x9e3779b97f4a7c15)
 	for _, name := range names {
 		h = mix(h ^ uint64(len(name))) // so that "ab", "c" and "a", "bc" differ
@@ -31,7 +36,7 @@ func NewStream(seed uint64, names ...string) *Stream {
 			h = mix(h ^ uint64(name[i]))
 		}
 	}
-	return &Stream{state: h, base: h}
+	return h
 }
 
 // mix is the wyrand step (W. Yi, "wyhash", public domain): a 64×64→128
