@@ -6,6 +6,9 @@ package sched
 // runs by itself depends on the machine. It is called before the world runs.
 func (w *World) CollectGarbage() { rtSetCollect(w.rt, collect) }
 
+// DroppedFinalizers counts the finalizers and cleanups that programs have set in worlds that do not collect garbage.
+func DroppedFinalizers() uint64 { return rtDroppedFinalizers() }
+
 // collect is runtime.GC on a host. It is a scheduling point.
 func collect() {
 	found, start := rtCollect()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -48,7 +49,7 @@ func (q *inquiry) explainSchedule() {
 		return
 	}
 	before := len(q.evidence)
-	races := n.races()
+	races := filter(n.races(), q.concerns)
 	slices.SortStableFunc(races, func(a, b race) int { return cmp.Compare(a.lines(), b.lines()) })
 	if q.onlySetTiming(n.plan, races) {
 		races = nil
@@ -100,7 +101,7 @@ func (q *inquiry) explainDefaultSchedule() {
 	n.sharpen()
 	// Only the earliest deviation departs from the failing run itself.
 	races := n.races()
-	if len(races) == 0 || len(races) < len(n.plan.Deviations) || q.onlySetTiming(q.search.Plan(), races) {
+	if len(races) == 0 || len(races) < len(n.plan.Deviations) || !q.concerns(races[0]) || q.onlySetTiming(q.search.Plan(), races) {
 		return
 	}
 	if q.independentOfNoise(q.search.Plan(), n.plan, races[0].At) {
@@ -133,6 +134,16 @@ type race struct {
 }
 
 func (r race) lines() int { return min(len(r.contested.stack), 1) + min(len(r.rival.stack), 1) }
+
+// concerns reports whether a race can help to understand the failure. Many orderings in a library only lead a
+// request to the line that panics.
+func (q *inquiry) concerns(r race) bool {
+	isNear := func(o operation) bool {
+		line := event.Innermost(o.stack)
+		return line.InMainModule() || line.SharesModule(q.failure.Place)
+	}
+	return q.failure.Kind != event.Panic || isNear(r.contested) || isNear(r.rival)
+}
 
 // races describes the deviations in chronological order, omitting those that it cannot.
 func (n *narrowing) races() (list []race) {

@@ -57,6 +57,9 @@ type Failure struct {
 	// Loop holds the busy lines of a livelock. It is chance which of them is its Place.
 	Loop []Frame `json:"-"`
 
+	// Presumed reports that a check has left out its experiment, since other runs have had the failure.
+	Presumed bool `json:"presumed,omitempty"`
+
 	// Recovered reports that the program has recovered from the panic.
 	Recovered bool `json:"recovered,omitempty"`
 

@@ -138,6 +138,11 @@ func (f Frame) InMainModule() bool {
 		slices.ContainsFunc(linked.Programs, func(p *linked.Program) bool { return f.inModule("main") || f.inModule(p.Build.Main.Path) })
 }
 
+// SharesModule reports whether two frames are in one of the binary's modules.
+func (f Frame) SharesModule(other Frame) bool {
+	return slices.ContainsFunc(modules, func(m string) bool { return f.inModule(m) && other.inModule(m) })
+}
+
 // ProgramStack returns the frames of a stack that are in the program, innermost first.
 func ProgramStack(pcs []uintptr) (stack []Frame) {
 	for frames, more := runtime.CallersFrames(pcs), len(pcs) > 0; more; {

@@ -51,6 +51,8 @@ type Sample struct {
 	Took    time.Duration `json:"took"`
 	After   string        `json:"after,omitempty"` // the failure of the seed that came first, if this is a later one
 
+	Presumed bool `json:"presumed,omitempty"` // see [event.Failure]
+
 	// Consequences are the later failures of the run that have no samples: see [cause.IsConsequence].
 	Consequences []cause.Example `json:"consequences,omitempty"`
 
@@ -75,7 +77,7 @@ func (x Sample) IsDiagnosable() bool {
 	if x.Symptom.Kind == event.Runaway && x.Faults == 0 {
 		return false
 	}
-	return x.Verdict == Failed && x.Symptom.Kind.Repeats()
+	return x.Verdict == Failed && x.Symptom.Kind.Repeats() && !x.Presumed
 }
 
 // Cost estimates the work of diagnosing a run of the seed with some faults. Each fault adds reruns to a
@@ -90,9 +92,9 @@ func (x Sample) Cost(faults int) float64 {
 	return math.Sqrt(float64(x.Steps)) * float64(reruns)
 }
 
-// CompareSamples puts cheap samples first, and the first failures of their seeds before later ones.
+// CompareSamples puts cheap samples first, and the first failures of their seeds before later ones. Presumed ones come last.
 func CompareSamples(a, b *Sample) int {
-	return cmp.Or(falseFirst(a.Later(), b.Later()), cmp.Compare(a.Cost(a.Faults), b.Cost(b.Faults)))
+	return cmp.Or(falseFirst(a.Presumed, b.Presumed), falseFirst(a.Later(), b.Later()), cmp.Compare(a.Cost(a.Faults), b.Cost(b.Faults)))
 }
 
 // Samples returns a sample for each different failure of a run. Only a run that has failed has more than one.
@@ -114,7 +116,7 @@ func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
 		}
 		sample := &Sample{
 			Seed: s.Seed, Symptom: x.Symptom, Message: x.Message, Error: cause.LastError(f),
-			Verdict: s.Verdict, Steps: s.Steps, Took: took,
+			Verdict: s.Verdict, Steps: s.Steps, Took: took, Presumed: f.Presumed,
 			Faults: faults.Total, Families: faults.All(), Profile: faults.Profile,
 			Kinds: strings.Join(slices.Sorted(maps.Keys(faults.Kinds)), "\n"),
 		}

@@ -15,6 +15,7 @@ import (
 var passTests = []struct {
 	pass    string
 	slow    bool
+	saving  bool   // the time suffices only for a saved failure
 	power   bool   // the faults are power losses
 	steps   string // the hosts on which a scenario has a fault at first
 	seed    string // the decisions of the seed
@@ -31,6 +32,7 @@ var passTests = []struct {
 	{pass: "halve", slow: true, seed: "operation:get*9 operation:put operation:get*22", fails: needs("operation:put"), want: "operation:get operation:put operation:get*2 preempted"},
 	{pass: "load", slow: true, seed: "operation:get fault:a operation:get*9", fails: needs("fault:a"), want: "operation:get fault:a operation:get preempted"},
 	{pass: "load", slow: true, seed: "operation:get*4 operation:put operation:get*6", fails: needs("operation:put"), want: "operation:get*4 operation:put operation:get preempted"},
+	{pass: "noise", slow: true, saving: true, steps: "a", seed: "latency:a*3", fails: needs("crash@a"), want: "crash@a"},
 	{pass: "stalls", seed: "stall:a=1ms stall:b=1ms loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
 	{pass: "merge", seed: "stall:a=3ms stall:b=2ms", fails: needs("stall:a=3ms stall:b=2ms", "stall:a=5.1ms"), want: "stall:a=5.1ms preempted"},
 	{pass: "rounds", seed: "latency:a*9 loss:a loss:b quirk:a fault:a*3 fault:b", fails: needs("loss:b fault:b"), want: "loss:b fault:b"},
@@ -81,6 +83,9 @@ func TestPasses(t *testing.T) {
 				}
 				s := f.search(trial.WholePlan(), scenario.Taken(trial.Plan{}.Taking(scenario).Keep))
 				s.opts.Slow = tt.slow
+				if tt.saving {
+					s.limit = Limit{CPU: 1, Saving: time.Hour, Runs: 100}
+				}
 				s.opts.Suspects = []string{"pauses"}
 				s.listFaults()
 				i := slices.IndexFunc(passes, func(p pass) bool { return p.name == tt.pass && p.applies(s) })

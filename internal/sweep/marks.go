@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -15,14 +16,20 @@ type mark byte
 
 const (
 	seedStarted mark = '\t' // the next seed is running
-	seedPassed  mark = '\r' // the next seed has passed, without faults, probes or notices
+	seedPassed  mark = '\r' // the next seed is plain, and has the effort of the one before
 )
 
 const minMarks = 256 // that fit after a State
 
-// isPlain reports whether seedPassed stands for all that r adds to a State.
+// An effort is what the test's own code has done in a seed. Often it is the same in each.
+type effort struct {
+	Work   trial.Work
+	Faults point.Family
+}
+
+// isPlain reports whether r adds only a pass and its effort to a State.
 func (r *Result) isPlain() bool {
-	isBare := len(r.Probes)+len(r.Notices) == 0 && r.Faults.Total == 0 && r.Work == trial.Work{}
+	isBare := len(r.Probes)+len(r.Notices) == 0 && r.Faults.Total == 0
 	return r.Run.Verdict == report.Passed && !r.Run.Saved && !r.Run.CutShort && isBare
 }
 
@@ -37,7 +44,9 @@ func (s *Sweep) applyMarks(line []byte) {
 			s.Phase = Idle
 			s.Done++
 			s.Count.Add(report.Passed)
+			s.Count.Work.Add(s.Latest.Work)
 			s.Count.Passing.Add(trial.Faults{})
+			s.Count.AddPassed(s.Latest.Faults, 1)
 		}
 	}
 }

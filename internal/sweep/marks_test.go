@@ -11,6 +11,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -54,6 +55,9 @@ func TestMarks(t *testing.T) {
 			r.Faults.Add("crash", 0, 1)
 		case 4:
 			r.Notices.Add(notice.ExitOnBadDisk.With(notice.Host("a")))
+		case 5, 6, 7:
+			r.Faults.Scripted = point.Crashes
+			r.Work.Faults = 1
 		}
 		if random.IntN(4) > 0 { // or a worker has run it
 			s.Start(report.Run{Seed: seed})

@@ -63,6 +63,7 @@ type State struct {
 	Vouched  uint64        // the seeds that count for the line of a package that passes
 	Count    report.Sweep
 	Probes   trial.Tallies
+	Latest   effort // of the latest run: see seedPassed
 }
 
 // A Phase says what a sweep is doing with its current run.
@@ -117,7 +118,9 @@ func (s *Sweep) End(r *Result) {
 		s.emit(report.Entry{Sample: x})
 	}
 	s.emit(report.Entry{Ended: &r.Run})
-	if r.isPlain() {
+	previous := s.Latest
+	s.Latest = effort{r.Work, r.Faults.All()}
+	if r.isPlain() && s.Latest == previous {
 		defer s.enterByMark(Idle, seedPassed, s.Done)
 	} else {
 		defer s.Enter(Idle)

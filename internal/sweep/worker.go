@@ -18,6 +18,7 @@ import (
 	"github.com/dstkit/dst/internal/base/memory"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
@@ -54,11 +55,19 @@ type Result struct {
 	CutOff      string        `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
 	LogTail     string        `json:",omitzero"` // of a failed run, which the test process may not be able to repeat
 
+	Asked []Question `json:",omitzero"` // by the run, which is valid only if the test process has the same answers
+
 	Outgrown bool   `json:",omitzero"` // a run has needed more than Job.Memory, so there is no result
 	Next     uint64 `json:",omitzero"` // the place in Job.Seeds that the worker has taken next
 
 	Summary    trial.Summary `json:",omitzero"` // of a rerun
 	Difference Difference    `json:",omitzero"` // from Job.Digests
+}
+
+// A Question is a call of [trial.Hooks.Listed]. A worker answers it from its own seeds.
+type Question struct {
+	Symptom cause.Symptom
+	Listed  bool
 }
 
 // planFields is encoded field by field, since the text form of a plan omits some.

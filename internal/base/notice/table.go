@@ -22,7 +22,7 @@ var (
 	OracleWaitCutShort = define("oracle-wait-cut-short", Doubt,
 		"hosts that poll cut the wait for repeated effects short; if the service may repeat an effect much later, sleep for %v after the workload")
 	ExperimentLeftOut = define("experiment-left-out", Doubt,
-		"%s skipped %s to save time, and no seed ran it; to run it, add a seed such as 1, 41 or 81")
+		"%s skipped %s to save time, and no seed ran it; to run it, add a seed such as 1, 6 or 11")
 	NoFaults = define("no-faults", Doubt,
 		"Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait")
 	ProfileRuledOut = define("profile-ruled-out", Doubt,

@@ -82,6 +82,7 @@ type hearing struct {
 
 	setAside notice.List // about the failures of the replaced runs
 	extras   []extra
+	reports  func(*event.Failure) bool // see [trial.Hooks]
 
 	vary     func(o *trial.Outcome, attempts int) (start time.Duration, again bool) // or nil
 	attempts int
@@ -94,7 +95,7 @@ func (s *Settler) Settle(seed uint64, r trial.Request, run Runner) *trial.Outcom
 		s.seed = seed
 		s.controls = map[controlKey]evidence{}
 	}
-	h := &hearing{Settler: s, first: r.Input, in: s.watched(r.Input), vary: r.Vary}
+	h := &hearing{Settler: s, first: r.Input, in: s.watched(r.Input), vary: r.Vary, reports: r.Reports}
 	h.control = h.cachedControl
 	granted := map[ruling]bool{}
 	for {

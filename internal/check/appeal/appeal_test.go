@@ -81,17 +81,12 @@ var examples = []example{{
 	appeal: "stop order", name: "as the first",
 	run: checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
 }, {
-	appeal: "finalizers", name: "they end the goroutines",
-	run: checked(trial.CheckFacts{}, leak), control: always(evidence{}),
+	appeal: "finalizers", name: "they may end the goroutines",
+	run:  checked(trial.CheckFacts{DoubtfulLeak: true}, leak),
 	want: under(trial.Terms{Finalizers: true}),
 }, {
-	appeal: "finalizers", name: "the goroutines stay",
-	run: checked(trial.CheckFacts{}, leak), control: always(checked(trial.CheckFacts{}, leak)),
-}, {
-	appeal: "finalizers", name: "they end the second leak",
-	run:     checked(trial.CheckFacts{}, event.Failure{Kind: event.Leak, Name: "file"}, leak),
-	control: always(checked(trial.CheckFacts{}, event.Failure{Kind: event.Leak, Name: "file"})),
-	want:    under(trial.Terms{Finalizers: true}),
+	appeal: "finalizers", name: "the program has none",
+	run: checked(trial.CheckFacts{}, leak),
 }, {
 	appeal: "repetition by NoLeaks", name: "a failure in it",
 	run:   checked(repeated, wrong),
@@ -130,6 +125,9 @@ var examples = []example{{
 }, {
 	appeal: "narrowed mix", name: "the subset works without faults",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{Complete: true})),
+}, {
+	appeal: "narrowed mix", name: "a wrong result that gets no report",
+	run: checked(trial.CheckFacts{Narrowed: []trial.NarrowedMix{{Workload: 1}}}, wrong),
 }, {
 	appeal: "usual error", name: "also without faults",
 	run:     checked(trial.CheckFacts{Lasting: lasting}, failing),

@@ -63,18 +63,12 @@ func stopOrder(h *hearing) *trial.Input {
 // finalizers reruns leaks of goroutines with finalizers, which may end them, and with a record of who holds
 // each lock, which may show that they only wait for another leak. Ordinary runs have neither.
 func finalizers(h *hearing) *trial.Input {
-	if !h.run.failed || h.in.Terms.Finalizers || h.run.failures[0].Kind != event.Leak {
+	terms := h.in.Terms
+	if !h.run.failed || terms.Finalizers || h.run.failures[0].Kind != event.Leak || !h.run.Checks.DoubtfulLeak {
 		return nil
 	}
-	control := h.in
-	control.Terms.Finalizers = true
-	isDoubtful := func(f event.Failure) bool {
-		return f.Kind == event.Leak && f.Goroutine != 0 && !h.consult(control).has(f)
-	}
-	if !slices.ContainsFunc(h.run.failures, isDoubtful) {
-		return nil
-	}
-	return h.under(control.Terms)
+	terms.Finalizers = true
+	return h.under(terms)
 }
 
 // repetitionByNoLeaks lets a failure in the repetitions of the workload stand, unless they have exceeded a
@@ -128,12 +122,15 @@ func narrowedMix(h *hearing) *trial.Input {
 			terms.Usual = nil
 			return h.under(terms)
 		}
-		if mayBeArtifact || !isStall(f) && h.failsOnlyIfNarrowed() {
+		if mayBeArtifact || !isStall(f) && h.isReported(f) && h.failsOnlyIfNarrowed() {
 			h.out.Note(fmt.Sprintf("the workload ended with only %s; if the test needs all operations to the end, set Workload.FixedMix", mix.Subset))
 		}
 	}
 	return nil
 }
+
+// isReported reports whether a note on a failure would be read, and so is worth a control run.
+func (h *hearing) isReported(f *event.Failure) bool { return h.reports != nil && h.reports(f) }
 
 // failsOnlyIfNarrowed reports whether the fault-free run fails, and passes with all operations.
 func (h *hearing) failsOnlyIfNarrowed() bool {

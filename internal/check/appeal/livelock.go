@@ -14,6 +14,9 @@ const (
 
 	// A loop grows with the speed of the machine if it makes this many times more steps or round trips.
 	growthFactor = 4
+
+	// workFactor raises the limit after a rush that was work. Longer work would have seemed a livelock.
+	workFactor = 16
 )
 
 // watched returns the input with the watch that a run starts with.
@@ -43,18 +46,20 @@ func livelock(h *hearing) *trial.Input {
 		return h.watching(trial.Watch{Rush: limit.Off})
 	}
 
-	// The loop may depend on how the rush began, so the first fifth of that stays the same.
+	// The loop may depend on how the rush began, so only its end is faster. That has as many steps under any limit.
+	const hastened = rushSteps / 5 * 4
 	rush := h.run.Rush
-	speedup := trial.Speedup{From: rush.Start + (h.run.elapsed-rush.Start)/5, Until: h.run.elapsed}
-	faster := h.consult(*h.watching(trial.Watch{Rush: trial.SpeedupFactor * allowed, Speedup: speedup}))
-	fillsTime := faster.elapsed >= speedup.Until && faster.Rush.Steps >= growthFactor*rush.Steps
+	length := float64(h.run.elapsed-rush.Start) * hastened / float64(allowed)
+	speedup := trial.Speedup{From: h.run.elapsed - time.Duration(length), Until: h.run.elapsed}
+	faster := h.consult(*h.watching(trial.Watch{Rush: allowed + (trial.SpeedupFactor-1)*rushSteps, Speedup: speedup}))
+	fillsTime := faster.elapsed >= speedup.Until && faster.Rush.Steps >= rush.Steps+(growthFactor-1)*rushSteps
 	runsAway := faster.Livelock || slices.ContainsFunc(faster.failures, isSpin) // before its time is up
 	if faster.Rush.Start == rush.Start && (fillsTime || runsAway) {
 		return nil
 	}
 
 	// A livelock may still follow the work.
-	return h.watching(trial.Watch{Rush: growthFactor * allowed})
+	return h.watching(trial.Watch{Rush: workFactor * allowed})
 }
 
 func isSpin(f event.Failure) bool { return f.IsSpin() }

@@ -26,7 +26,7 @@ func livelockExamples() []example {
 	inScript := stopped
 	inScript.BusyInScript = true
 	watched := trial.Input{Watch: trial.Watch{Rush: rushSteps}}
-	goesOn := &trial.Input{Watch: trial.Watch{Rush: growthFactor * rushSteps}}
+	goesOn := &trial.Input{Watch: trial.Watch{Rush: workFactor * rushSteps}}
 	return []example{{
 		appeal: "livelock", name: "more steps in the same time",
 		in: watched, run: stopped, control: always(rushed(start, end, 16*rushSteps)),

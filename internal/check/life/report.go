@@ -54,8 +54,9 @@ func (p *Process) Report(who Subject, c Circumstances) {
 	r.At = s.World.Elapsed()
 	r.Logged = who.Logged
 
-	// A fault-free run has no stop by Chaos or by the test, so it cannot have this one.
-	r.needsControl = p.Verdict.Seed == Excused && !c.BadDisk && !c.FailedStop && c.Policy == OnFailure
+	// A fault-free run has no stop by Chaos or by the test, and starts a server only once.
+	needsFault := c.BadDisk || c.FailedStop || c.Starting && p.service.server
+	r.needsControl = p.Verdict.Seed == Excused && !needsFault && c.Policy == OnFailure
 	s.reports = append(s.reports, r)
 }
 

@@ -51,6 +51,7 @@ type Checker struct {
 
 	calmInvariant bool // the test has added an invariant since the last fault
 
+	dropped   uint64 // sched.DroppedFinalizers before the run
 	confirmed bool   // see Confirm
 	loaded    uint64 // the steps until the checks of a workload last began
 
@@ -67,7 +68,7 @@ func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcom
 	if request.Terms.Finalizers {
 		out.NoteUses() // too slow for all runs; see the appeal that sets the term
 	}
-	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
+	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks, dropped: sched.DroppedFinalizers()}
 }
 
 // Conclude completes the facts of a world that has ended.

@@ -7,52 +7,21 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// On a cluster, the checks' experiments cost several times as much as the workload, and rarely find
-// anything. So a large run makes them only under some seeds. The choice depends on the seed's number
-// and on steps, so a seed still has one result. A strong suspicion is pursued in more seeds.
-
-// A share selects the seeds whose remainder is 1 when they are divided by it.
-type share uint64
+// On a cluster, long waits and repetitions cost several times as much as the workload, and rarely find anything.
+// So a large run makes them only if it has seen a reason. It counts steps, so a seed still has one result.
 
 const (
-	often  share = 5
-	rarely share = 40 // these seeds are thorough: they leave nothing out
+	smallRun  = 20_000 // steps up to which a run pursues any suspicion
+	cheapWait = 1000   // steps that any run may spend on an optional wait
 )
 
-const (
-	smallRun  = 20_000 // steps up to which a run makes all experiments
-	cheapWait = 1000   // steps that any seed may spend on an optional wait
-)
-
-// An experiment is a part of a check that a large run may leave out.
-type experiment struct {
-	name  string
-	share share
-}
-
-var (
-	loadAfterFaults = experiment{"the check for recovery under load (Recovers)", often}
-	rareErrors      = experiment{"the check that rare errors end (Recovers)", rarely}
-	gracefulStops   = experiment{"the check for a graceful stop (Stops)", often}
-	anyGrowth       = experiment{"the check for leaks that grow under load (NoLeaks)", rarely}
-	largeGrowth     = experiment{anyGrowth.name, often}
-)
-
-// inShare reports whether the seed belongs to a share.
-func (w *Checker) inShare(s share) bool { return w.sw.Seed()%uint64(s) == 1 }
-
-// isChosen is like inShare, but also honors a request for a thorough run.
-func (w *Checker) isChosen(s share) bool { return w.inShare(s) || w.isForced() }
-
-func (w *Checker) isForced() bool {
+// isThorough reports whether the run must make what it would leave out, as that of a saved failure may.
+func (w *Checker) isThorough() bool {
 	sched.Enter()
 	defer sched.Leave()
 	w.out.Optional = true
 	return w.request.Thorough
 }
-
-// includes reports whether the run does the optional work of a share.
-func (w *Checker) includes(s share) bool { return w.isSmall() || w.isChosen(s) }
 
 // isSmall judges a run by its steps up to the end of its latest workload, so that the checks
 // themselves do not count.
@@ -62,14 +31,25 @@ func (w *Checker) isSmall() bool {
 	return w.loaded <= smallRun
 }
 
-// affords reports whether the run makes an experiment, and lets the sweep notice if none does.
-func (w *Checker) affords(e experiment) bool {
+// Nothing in a run foretells whether a host will stop well, or fail under load. So large runs sample that.
+const (
+	sampled = 5 // one seed in so many, which is one of the default seeds
+
+	loadAfterFaults = "the check for recovery under load (Recovers)"
+	gracefulStops   = "the check for a graceful stop (Stops)"
+)
+
+// samples reports whether the run makes the sampled checks.
+func (w *Checker) samples() bool { return w.isSmall() || w.sw.Seed()%sampled == 1 || w.isThorough() }
+
+// affords is like samples, and lets the sweep notice if no seed makes a check.
+func (w *Checker) affords(check string) bool {
 	sched.Enter()
 	defer sched.Leave()
-	made := w.includes(e.share)
-	w.Probe(trial.Site{Kind: probing.Experiment, Name: e.name}, made)
+	made := w.samples()
+	w.Probe(trial.Site{Kind: probing.Experiment, Name: check}, made)
 	if !made {
-		w.Logf("this seed leaves out %s, which one seed in %d includes", e.name, e.share)
+		w.Logf("this seed leaves out %s, which one seed in %d includes", check, sampled)
 	}
 	return made
 }
@@ -77,7 +57,7 @@ func (w *Checker) affords(e experiment) bool {
 // beginWait starts an optional wait. The result reports whether the wait has become too expensive.
 func (w *Checker) beginWait() (tooLong func() bool) {
 	last := w.sw.Steps() + cheapWait
-	return func() bool { return w.sw.Steps() > last && !w.isChosen(rarely) }
+	return func() bool { return w.sw.Steps() > last && !w.isThorough() }
 }
 
 // awaitKnown starts the wait for a check's verdict. The result reports whether to stop waiting for a
@@ -94,6 +74,6 @@ func (w *Checker) awaitKnown() (forgo func(failure func() event.Failure) bool) {
 		f := failure()
 		sched.Enter()
 		defer sched.Leave()
-		return w.out.IsAccepted(f) && !w.isForced()
+		return w.out.IsAccepted(f) && !w.isThorough()
 	}
 }

@@ -24,8 +24,11 @@ const (
 // warmUpPause follows each operation of the warm-up.
 const warmUpPause = 200 * time.Millisecond
 
-// warmUpSteps is how many steps a warm-up may take before it stops waiting, unless the seed is thorough.
-const warmUpSteps = 2000
+// A warm-up stops waiting after warmUpSteps, except in one seed of so many, whose faults meet older hosts.
+const (
+	warmUpSteps = 2000
+	fullWarmUps = 40
+)
 
 // A leakCheck is the state of [NoLeaks]. The inventory and the baselines are used in kernel context.
 type leakCheck struct {
@@ -35,6 +38,8 @@ type leakCheck struct {
 
 	quiet  leaks.Baseline // after the warm-up
 	filled leaks.Baseline // also after the first concurrent rounds, which fill the pools
+
+	halfway leaks.Levels // in the middle of the workload of a large run, or nil
 
 	found  []leaks.Origin // that need no further verdict
 	failed bool           // with a leak that is not known
@@ -56,7 +61,7 @@ func (c *Clients) warmUp() {
 
 	// Mode.Thorough must not change this part of the run.
 	last := w.sw.Steps() + warmUpSteps
-	hurried := func() bool { return !w.inShare(rarely) && w.sw.Steps() > last }
+	hurried := func() bool { return w.sw.Seed()%fullWarmUps != 1 && w.sw.Steps() > last }
 	c.succeedAll(c.ops, fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience), tour{warmUpPause, hurried})
 	for waited, until := time.Duration(0), settleTime; waited < min(until, maxSettleTime); {
 		time.Sleep(time.Second) //dst:ignore wallclock virtual: it runs in a world
@@ -74,7 +79,7 @@ func (c *Clients) warmUp() {
 }
 
 // notePools is called at the start of a round. What the hosts hold between the first rounds, if no
-// fault has happened yet, saves most seeds a repetition of their load.
+// fault has happened yet, saves most seeds a repetition of their load. So does what they hold halfway.
 func (c *Clients) notePools(round int) {
 	sched.Enter()
 	defer sched.Leave()
@@ -83,6 +88,10 @@ func (c *Clients) notePools(round int) {
 	if due && c.load.Checks&NoLeaks != 0 && !w.faulted() && c.inFlight == 0 {
 		c.noted = round
 		w.leaks.filled.Add(w.leaks.census().Levels())
+	}
+	isSecondHalf := time.Duration(round)*c.load.Interval > c.load.Until/2
+	if isSecondHalf && c.load.Checks&NoLeaks != 0 && w.leaks.halfway == nil && w.sw.Steps() > smallRun/2 {
+		w.leaks.halfway = w.leaks.census().Levels()
 	}
 }
 
@@ -139,32 +148,50 @@ func (l *leakCheck) check() {
 func (l *leakCheck) judge() {
 	// Waiting is not free if the hosts have background work, and a pool may never shrink.
 	budget := l.w.sw.Steps() / 4
-	growth, suspected := anyGrowth, true
-	if !l.w.includes(rarely) {
-		growth, suspected = l.glance()
-	}
-	if !suspected || !l.w.affords(growth) {
+	if !l.w.isSmall() && !l.w.isThorough() && !l.glance() {
 		return
 	}
 	levels := l.settle(l.quiet.Suspects, budget)
+	l.presume(levels)
 	if suspects := l.suspects(levels); len(suspects) > 0 {
 		l.checkGrowth(suspects, levels, budget)
 	}
 }
 
-// glance applies the proofs after a short wait, and returns the experiment that the suspects deserve.
-// A leak on every call of an operation leaves more than a pool usually holds.
-func (l *leakCheck) glance() (growth experiment, suspected bool) {
-	const callsPerLeak = 10
+// glance applies the proofs after a short wait, and reports whether the suspects deserve an experiment.
+// A pool has mostly filled by the middle of the workload.
+func (l *leakCheck) glance() bool {
 	levels := l.settle(l.quiet.Suspects, cheapWait)
-	suspects := l.suspects(levels)
+	l.presume(levels)
+	grows := func(c leaks.Class) bool { return levels[c] > max(l.usual().Usual(c), l.halfway[c])+manyResources/2 }
+	return slices.ContainsFunc(l.suspects(levels), grows) || len(l.largeSuspects(levels)) > 0
+}
+
+// largeSuspects returns those with more members than a pool usually holds, as after a leak in every call of an operation.
+func (l *leakCheck) largeSuspects(levels leaks.Levels) []leaks.Class {
+	const callsPerLeak = 10
 	c := l.workloads[0]
 	many := max(manyResources, c.rounds()*c.load.Clients/callsPerLeak)
-	isLarge := func(class leaks.Class) bool { return levels[class] >= l.usual().Usual(class)+many }
-	if slices.ContainsFunc(suspects, isLarge) {
-		return largeGrowth, true
+	return slices.DeleteFunc(l.suspects(levels), func(class leaks.Class) bool { return levels[class] < l.usual().Usual(class)+many })
+}
+
+const presumption = "it is presumed to grow, as in other runs"
+
+// presume reports the large suspects whose leak is known, or has failed an earlier seed. Repetitions would only confirm that.
+func (l *leakCheck) presume(levels leaks.Levels) {
+	w, suspects := l.w, l.suspects(levels)
+	for _, c := range l.largeSuspects(levels) {
+		sched.Enter()
+		if now := l.census(); len(now[c]) > 0 {
+			cause := now.Cause(leaks.Typical(now[c], nil), suspects).Class
+			leak := leaks.Leak{Resource: leaks.Typical(now[cause], nil), Count: len(now[cause]), Evidence: presumption}
+			f := l.failureOf(leak)
+			if w.out.IsAccepted(f) || w.request.Listed != nil && w.request.Listed(&f) {
+				l.report(leak)
+			}
+		}
+		sched.Leave()
 	}
-	return anyGrowth, len(suspects) > 0
 }
 
 // usual returns the baseline above which growth is suspected.
@@ -251,13 +278,9 @@ func (l *leakCheck) applyProofs(suspects []leaks.Class, overdue time.Duration) {
 	}
 }
 
-// report records the failure of a leak. The run goes on, so that it hides no other.
-func (l *leakCheck) report(leak leaks.Leak) {
-	sched.Enter()
-	defer sched.Leave()
-	c := l.workloads[0]
-	origin := leak.Origin()
-	l.found = append(l.found, origin)
+// failureOf is called in kernel context.
+func (l *leakCheck) failureOf(leak leaks.Leak) event.Failure {
+	c, origin := l.workloads[0], leak.Origin()
 	leak.Usual = l.quiet.Usual(leak.Class)
 	f := c.failure(origin.Name, "%v leak: %s, host %s has %s", leak.Kind, c.after(), leak.Host, leak.Clause())
 	if origin.Place != leak.Innermost() {
@@ -265,9 +288,23 @@ func (l *leakCheck) report(leak leaks.Leak) {
 	}
 	f.Kind, f.Host, f.Stack = event.Leak, leak.Host, leak.Stack()
 	f.Place = cmp.Or(origin.Place, f.Place)
+	f.Presumed = leak.Evidence == presumption
 	if g := leak.Goroutine; g != nil {
 		f.Goroutine = g.Number
 	}
-	l.w.Fail(f)
-	l.failed = l.failed || !l.w.out.IsKnown(f)
+	return f
+}
+
+// report records the failure of a leak. The run goes on, so that it hides no other.
+func (l *leakCheck) report(leak leaks.Leak) {
+	sched.Enter()
+	defer sched.Leave()
+	w, f := l.w, l.failureOf(leak)
+	l.found = append(l.found, leak.Origin())
+	w.Fail(f)
+	l.failed = l.failed || !w.out.IsKnown(f)
+	mayEnd := leak.Goroutine != nil && sched.DroppedFinalizers() > w.dropped
+	if !f.Presumed && (mayEnd || leak.Locking()) {
+		w.facts.DoubtfulLeak = true
+	}
 }

@@ -20,7 +20,7 @@ func (c *Clients) checkRecovery() {
 	if wanted {
 		w.loaded = w.sw.Steps()
 	}
-	isBack := w.confirmed && !w.includes(often)
+	isBack := w.confirmed && !w.samples()
 	sched.Leave()
 	if !wanted {
 		return

@@ -124,9 +124,10 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		lasting = batch.Symptoms(c.classes)
 		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Lasting(c.usual, earlier) })
 		lasting = slices.DeleteFunc(lasting, known)
-		recursRarely := !first && slices.ContainsFunc(lasting, isInfrequent)
-		if recursRarely && !w.isControlLoad() && !w.affords(rareErrors) {
-			lasting = slices.DeleteFunc(lasting, isInfrequent)
+		// It would take long batches to meet such an error again, and it is usually one by design.
+		recursRarely := !first && slices.ContainsFunc(lasting, recovery.Symptom.Rare)
+		if recursRarely && !w.isControlLoad() && !w.isSmall() && !w.isThorough() {
+			lasting = slices.DeleteFunc(lasting, recovery.Symptom.Rare)
 		}
 		for _, s := range lasting {
 			errs[s.Error]++
@@ -140,9 +141,6 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 	}
 	return lasting, batches
 }
-
-// isInfrequent reports whether an error hits few calls, as one by design usually does.
-func isInfrequent(s recovery.Symptom) bool { return 4*s.Failures < s.Calls }
 
 // withoutFading runs four times the load so far, and drops the errors that become rare. A read of what a
 // failed write has never stored does so as other writes succeed, while damage keeps its share.

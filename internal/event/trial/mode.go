@@ -22,7 +22,7 @@ type Mode struct {
 
 	Focus Focus `json:",omitzero"`
 
-	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
+	// Thorough makes the waits and experiments of the ready-made checks that a large run would leave out. The run is
 	// the same until its faults have ended.
 	Thorough bool `json:",omitempty"`
 }

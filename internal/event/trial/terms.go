@@ -80,6 +80,9 @@ type CheckFacts struct {
 	Resumed     bool // Terms.MakesUp has resumed operations
 	GoalReached bool // the wait has then succeeded
 
+	// DoubtfulLeak is set if a goroutine that NoLeaks has reported waits for a lock, or if a finalizer might end it.
+	DoubtfulLeak bool
+
 	RepeatedAt time.Duration  // when NoLeaks began to repeat the workload, or 0
 	FailedStop *event.Failure // of one of the stops that Stops has made itself, or nil
 	Stopped    []string       // the hosts that it has stopped before that

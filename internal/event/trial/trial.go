@@ -71,6 +71,12 @@ type Hooks struct {
 	// Known reports whether the test sets a failure aside. During the run it is called in kernel context.
 	Known func(*event.Failure) bool
 
+	// Listed reports whether earlier seeds of the sweep have had a failure. It is called in kernel context.
+	Listed func(*event.Failure) bool
+
+	// Reports says whether a failure of the run will get a report. It is called outside of the world.
+	Reports func(*event.Failure) bool
+
 	// Reseed is called first, and returns the seed to run in place of the sweep's.
 	Reseed func(seed uint64) uint64
 

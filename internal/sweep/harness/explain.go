@@ -94,6 +94,7 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 			req.Mode, req.Bytes = dg.opts.Mode, nil
 			req.Focus = base.Focus
 		}
+		req.Reports = func(*event.Failure) bool { return req.Events }
 		o := dg.runner.observe(r.Seed, req)
 		dg.runner.label(r.input, o)
 		if len(o.Failures) == 0 && o.Returned {

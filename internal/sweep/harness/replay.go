@@ -52,7 +52,7 @@ func (rg *regressions) pursue(t *testing.T, r *run) *run {
 	if f.Suspect != nil || r.decides() {
 		return conclude(r, report.Applied, "")
 	}
-	// The run may have grown since it was saved, so that its seed now leaves out the check that failed.
+	// The run may have grown since it was saved, so that it now leaves out the check that failed.
 	in := r.input
 	in.thorough = true
 	if r.out.Optional && rg.hasTime() && rg.try(in).Failed() {

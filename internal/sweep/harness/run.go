@@ -32,6 +32,7 @@ type runner struct {
 	appeals appeal.Settler
 	opening *opening // or nil
 
+	serving  bool  // this process is a worker
 	memory   int64 // of the worker's current job, or 0
 	outgrown bool  // a run has needed more
 }
@@ -222,6 +223,17 @@ func (rn *runner) firstRun(t *testing.T, in input) *run {
 	if rn.opts.Hooks != nil {
 		req.Vary = rn.opts.Hooks.Vary
 	}
+	var asked []sweep.Question
+	if rn.mayPresume(in, req) {
+		req.Listed = func(f *event.Failure) bool {
+			symptom := cause.Of(f)
+			asked = append(asked, sweep.Question{Symptom: symptom, Listed: rn.sweep.Lists(symptom)})
+			return asked[len(asked)-1].Listed
+		}
+	}
+	if !rn.serving {
+		req.Reports = func(f *event.Failure) bool { return in.again || in.file != nil || rn.sweep.IsNew(cause.Of(f)) }
+	}
 	var r *run
 	points := rn.tally(in.Seed, req, func() *trial.Outcome {
 		r = rn.execute(in.Seed, req)
@@ -256,11 +268,18 @@ func (rn *runner) firstRun(t *testing.T, in input) *run {
 	r.result.OwnSteps = o.BodySteps - min(o.BatchSteps, o.BodySteps)
 	r.result.LongestWait = o.LongestWait
 	r.result.Busy = o.Busy
+	r.result.Asked = asked
 	if !rn.fuzzing { // see noticeUncounted
 		r.result.Notices = o.Notices
 	}
 	rn.noteOpening(r)
 	return r
+}
+
+// mayPresume reports whether a run may rely on the earlier seeds of its sweep. One that is compared with another may not.
+func (rn *runner) mayPresume(in input, req trial.Request) bool {
+	isPlainSeed := in.file == nil && !in.again && !rn.fuzzing
+	return isPlainSeed && rn.opts.Tool == nil && !req.Trace && !req.Events
 }
 
 // runAgain repeats the first run of an input, and discards what the body logs.

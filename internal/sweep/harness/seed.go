@@ -24,6 +24,10 @@ func (h *harness) nextSeed() {
 		h.cutOff = remote
 		return
 	}
+	differs := func(q sweep.Question) bool { return h.sweep.Lists(q.Symptom) != q.Listed }
+	if remote != nil && slices.ContainsFunc(remote.Asked, differs) { // or results would depend on the workers
+		remote = nil
+	}
 	if remote != nil && h.isOldNews(remote) {
 		h.end(remote)
 		before := h.state.get()
@@ -184,6 +188,7 @@ func (h *harness) noteRunaway(r *run) {
 
 // serve runs a job in a worker. Its share of memory must not decide a verdict.
 func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
+	h.runner.serving = true
 	h.runner.memory = job.Memory
 	result, announcement = h.resultOf(job)
 	if h.runner.outgrown {
@@ -212,6 +217,8 @@ func (h *harness) resultOf(job sweep.Job) (result *sweep.Result, announcement st
 	h.console.printLine(h.t, r)
 	if r.result.Run.Verdict == report.Failed {
 		r.result.LogTail = logTail(r.out)
+		samples := r.result.Run.Samples(r.result.Faults, 0)
+		h.sweep.AddSamples(slices.DeleteFunc(samples, func(x *report.Sample) bool { return h.sweep.Lists(x.Symptom) }))
 	}
 	// The results that a race build has ahead of the sweep are dropped when its share ends.
 	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil && h.set.Race == 0 {

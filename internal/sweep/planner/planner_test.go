@@ -5,13 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/triage"
-	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep/setting"
 )
 
@@ -82,8 +80,6 @@ func TestLimitOfJob(t *testing.T) {
 	const fixed = (fullRuns + fixedRuns) * time.Second
 	one := []triage.Subject{subject("lost", 5)}
 	two := append(slices.Clone(one), subject("stale", 6))
-	spent := budget(time.Minute)
-	spent.Real = time.Second
 	off := budget(0)
 	off.Shrink = 0
 	for name, c := range map[string]struct {
@@ -91,87 +87,82 @@ func TestLimitOfJob(t *testing.T) {
 		budget Budget
 		ok     bool
 		cpu    time.Duration
-		turn   diagnose.Turn
 		tight  bool
 	}{
-		"no flag":                     {one, budget(0), true, maxDiagnosis, diagnose.Provisional, false},
-		"all that is left":            {one, budget(11 * time.Minute), true, 10*time.Minute - fixed, diagnose.Provisional, false},
-		"half of it, for two":         {two, budget(21 * time.Minute), true, 10*time.Minute - fixed, diagnose.Provisional, false},
-		"two thirds if time is short": {two, budget(2 * time.Minute), true, 40*time.Second - fixed, diagnose.Provisional, true},
-		"too little to finish":        {one, budget(80 * time.Second), true, 20*time.Second - fixed, diagnose.Only, true},
-		"only a page":                 {one, budget(time.Minute), true, 0, diagnose.Only, false},
-		"and no second one":           {one, spent, false, 0, diagnose.Only, false},
-		"-dst.shrink=0":               {one, off, false, 0, diagnose.Only, false},
+		"no flag":                     {one, budget(0), true, maxDiagnosis, false},
+		"all that the seeds leave":    {one, budget(11 * time.Minute), true, 10*time.Minute - fixed, false},
+		"half of it, for two":         {two, budget(21 * time.Minute), true, 10*time.Minute - fixed, false},
+		"two thirds if time is short": {two, budget(2 * time.Minute), true, 40*time.Second - fixed, true},
+		"too little to finish":        {one, budget(80 * time.Second), true, 20*time.Second - fixed, true},
+		"nothing is left":             {one, budget(time.Minute), false, 0, false},
+		"-dst.shrink=0":               {one, off, false, 0, false},
 	} {
 		job, ok := Next(c.rows, c.budget)
-		if l := job.Limit; ok != c.ok || l.CPU != c.cpu || l.Turn != c.turn || l.Tight != c.tight {
+		if l := job.Limit; ok != c.ok || l.CPU != c.cpu || l.Saving != 0 || l.Tight != c.tight {
 			t.Errorf("%s: got %+v, %t", name, l, ok)
 		}
 	}
 }
 
-func TestNextTurnOfAMessage(t *testing.T) {
-	type turn struct {
-		faults, fruitless int
-		cpu               time.Duration
-	}
-	nearlyDone := turn{4, 30, time.Second}
-	stuck := turn{4, 300, time.Second}
-	hopeless := turn{10, maxFruitless, time.Second}
-	costly := turn{10, 30, 5 * time.Minute}
+func TestSeedsComeFirst(t *testing.T) {
+	const fixed = (fullRuns + fixedRuns) * time.Second
+	const fifth, rest = 2*time.Minute - fixed, 9*time.Minute - fixed
+	type rows = []triage.Subject
+	lost := subject("lost", 5, 6, 7, 8, 9)
+	panicked := subject("panic", 1, 2, 3, 4, 5)
+	panicked.Explained = true
 	for name, c := range map[string]struct {
-		turns []turn // of the first seeds
-		fresh []int  // the faults of the others
-		seed  uint64
-		kind  diagnose.Turn
+		rows        rows
+		spent       time.Duration
+		shrink      time.Duration
+		message     string
+		cpu, saving time.Duration
 	}{
-		"a small run continues":          {[]turn{stuck, nearlyDone}, []int{30}, 2, diagnose.Provisional},
-		"a stuck one makes way":          {[]turn{stuck}, []int{30}, 2, diagnose.Provisional},
-		"the only seed continues":        {[]turn{stuck}, nil, 1, diagnose.Provisional},
-		"fruitless reruns end the turns": {[]turn{hopeless}, []int{30}, 1, diagnose.Closing},
-		"one of two equals is closed":    {[]turn{hopeless, hopeless}, nil, 1, diagnose.Closing},
-		"much of the budget ends them":   {[]turn{costly}, []int{30}, 1, diagnose.Closing},
-		"a smaller seed still gets one":  {[]turn{hopeless}, []int{2}, 2, diagnose.Provisional},
+		"a fifth, and the rest for a file":  {rows{lost}, 0, setting.Unset, "lost", fifth, rest},
+		"only the file after the fifth":     {rows{lost}, 2 * time.Minute, setting.Unset, "lost", 1, rest},
+		"only the file of a panic":          {rows{panicked}, 0, setting.Unset, "panic", 1, rest},
+		"no second seed of a panic":         {rows{diagnosed(panicked, crash, 1)}, 0, setting.Unset, "", 0, 0},
+		"a second seed within the fifth":    {rows{diagnosed(lost, crash, 1)}, 0, setting.Unset, "lost", fifth, fifth},
+		"no second seed after the fifth":    {rows{diagnosed(lost, nil, 9)}, 2 * time.Minute, setting.Unset, "", 0, 0},
+		"-dst.shrink asks for all the rest": {rows{panicked}, 2 * time.Minute, time.Hour, "panic", rest, 0},
 	} {
-		row := subject("lost", append(slices.Repeat([]int{50}, len(c.turns)), c.fresh...)...)
 		b := budget(10 * time.Minute)
-		for i, past := range c.turns {
-			row = diagnosed(row, nil, 0)
-			checkpoint := &shrink.Checkpoint{Faults: past.faults, Fruitless: past.fruitless}
-			b.Postponed = Postpone(b.Postponed, Job{Task: Task{Sample: row.Samples[i]}}, checkpoint, past.cpu)
+		b.SeedsLeft, b.Diagnosis, b.Shrink = 1<<30, c.spent, c.shrink
+		job, _ := Next(c.rows, b)
+		if job.Message != c.message || job.Limit.CPU != c.cpu || job.Limit.Saving != c.saving {
+			t.Errorf("%s: got %q with %+v", name, job.Message, job.Limit)
 		}
-		rows := []triage.Subject{row}
-		job, _ := Next(rows, b)
-		if job.Seed != c.seed || job.Limit.Turn != c.kind {
-			t.Errorf("%s: got turn %d of seed %d", name, job.Limit.Turn, job.Seed)
-		}
-		b.Postponed = Postpone(b.Postponed, job, nil, time.Second)
-		if _, again := Next(rows, b); again && c.kind == diagnose.Closing {
-			t.Errorf("%s: a job follows the closing turn", name)
-		}
+	}
+	if job, _ := Next(rows{panicked, lost}, budget(time.Hour)); job.Message != "lost" {
+		t.Errorf("got %q first, want the row that its facts do not explain", job.Message)
 	}
 }
 
 func TestAreDue(t *testing.T) {
 	failed := []triage.Subject{subject("lost", 5)}
+	done := []triage.Subject{diagnosed(failed[0], crash, 1)}
+	done[0].Reported = true
 	for name, c := range map[string]struct {
-		rows      []triage.Subject
-		cpu, used time.Duration
-		round     time.Duration
-		want      bool
+		rows             []triage.Subject
+		cpu, start, used time.Duration
+		round            time.Duration
+		want             bool
 	}{
-		"no failure":               {nil, 10 * time.Minute, 9 * time.Minute, 0, false},
-		"the end of the budget":    {nil, 10 * time.Minute, 10 * time.Minute, 0, true},
-		"before half of it":        {failed, 10 * time.Minute, 4 * time.Minute, 0, false},
-		"after half of it":         {failed, 10 * time.Minute, 5 * time.Minute, 0, true},
-		"early in a long sweep":    {failed, 10 * time.Hour, time.Minute, time.Minute, false},
-		"after minutes of a sweep": {failed, 10 * time.Hour, time.Hour, time.Hour, true},
+		"no failure":               {nil, 10 * time.Minute, 0, 9 * time.Minute, 0, false},
+		"nothing to do":            {done, 10 * time.Minute, 0, 9 * time.Minute, 0, false},
+		"the end of the budget":    {nil, 10 * time.Minute, 0, 10 * time.Minute, 0, true},
+		"before half of it":        {failed, 10 * time.Minute, 0, 4 * time.Minute, 0, false},
+		"after half of it":         {failed, 10 * time.Minute, 0, 5 * time.Minute, 0, true},
+		"before half of the rest":  {failed, 10 * time.Minute, 6 * time.Minute, 7 * time.Minute, 0, false},
+		"after half of the rest":   {failed, 10 * time.Minute, 6 * time.Minute, 8 * time.Minute, 0, true},
+		"early in a long sweep":    {failed, 10 * time.Hour, 0, time.Minute, time.Minute, false},
+		"after minutes of a sweep": {failed, 10 * time.Hour, 0, time.Hour, time.Hour, true},
 	} {
 		b := budget(c.cpu)
-		b.Used = c.used
+		b.RoundStart, b.Used = c.start, c.used
 		b.RoundTime = c.round
 		b.SeedsLeft = 1 << 30
-		if got := AreDue(c.rows, b); got != c.want {
+		if got := AreDue(func() []triage.Subject { return c.rows }, b); got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

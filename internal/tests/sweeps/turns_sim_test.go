@@ -32,7 +32,7 @@ func init() {
 	child.Tests["hard and easy"] = func(t *testing.T) { dst.Run(t, hardAndEasy, dst.Seeds(12)) }
 }
 
-func TestHardDiagnosisIsPostponed(t *testing.T) {
+func TestHardDiagnosisGivesUp(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes seconds")
 	}
@@ -40,7 +40,7 @@ func TestHardDiagnosisIsPostponed(t *testing.T) {
 	dir := t.TempDir()
 	r := child.RunIn(t, dir, "hard and easy", nil, "-dst.shrink=10m", "-dst.v", "-dst.workers=0").Has(t)
 	rowsOf(t, r, 2)
-	matches(t, r, `(?s)minimized seed \d+: faults=\d+->1 .*postponed seed .*minimized seed \d+: faults=\d+->6 `)
+	matches(t, r, `(?s)minimized seed \d+: faults=\d+->1 .*minimized seed \d+: faults=\d+->6 `)
 	if n := strings.Count(r.Out, "partly minimized"); n != 1 {
 		t.Errorf("got %d reports of a partly minimized run, want one:\n%s", n, r.Out)
 	}
