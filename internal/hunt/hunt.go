@@ -165,7 +165,7 @@ func (r *record) fail(err error) {
 func (r *record) collect(ctx context.Context, b *builder) error {
 	s := r.settings
 	arrivals, built, resume := make(chan []*Test, len(r.packages)), make(chan error, 1), b.clock.pause()
-	work := &scheduler{settings: s, arrivals: arrivals, pending: len(r.packages)}
+	work := &scheduler{settings: s, arrivals: arrivals, pending: len(r.packages), offers: make(chan job)}
 	go func() {
 		last, err := r.build(ctx, b, arrivals)
 		resume()

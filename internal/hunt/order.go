@@ -117,9 +117,17 @@ func (g *group) request(order uint64) wire.Request {
 	return wire.Request{Pattern: union(g.tests), Skip: g.tests[0].skip, Shuffle: true, Order: order, Stalls: trial.StallsUpTo(0)}
 }
 
+// runs returns a run for each of a range of seeds. One takes as long as all of the group's tests.
+func (g *group) runs(ctx context.Context, req wire.Request, from, to uint64, limit time.Duration) (list []func() batch) {
+	for seed := from; seed <= to; seed++ {
+		list = append(list, func() batch { return g.pkg.runBatch(ctx, req, seed, seed, allow(limit)) })
+	}
+	return list
+}
+
 // job returns the job that runs the group's orders up to a number, while running lasts. Failures are
 // confirmed while ctx lasts, and examined while timed does.
-func (g *group) job(ctx, running, timed context.Context, to uint64) job {
+func (g *group) job(ctx, running, timed context.Context, sc *scheduler, to uint64) job {
 	limit := longest // of one order
 	for _, t := range g.tests {
 		limit += margin * t.perSeed
@@ -129,7 +137,7 @@ func (g *group) job(ctx, running, timed context.Context, to uint64) job {
 		if err := g.pkg.ready(); err != nil {
 			return func() { g.err, g.busy = err, false }
 		}
-		b := g.pkg.runBatch(running, g.request(0), g.seed(g.ran), g.seed(to-1), allow(limit*time.Duration(to-g.ran)))
+		b := join(sc.spread(g.runs(running, g.request(0), g.seed(g.ran), g.seed(to-1), limit)))
 		if misfits := g.findMisfits(ctx, b.seeds); len(misfits) > 0 { // the group starts again without them
 			return func() {
 				g.tests = slices.DeleteFunc(g.tests, func(t *Test) bool { return slices.Contains(misfits, t) })
@@ -138,7 +146,7 @@ func (g *group) job(ctx, running, timed context.Context, to uint64) job {
 		}
 		for _, s := range b.seeds {
 			if s.failure != nil {
-				b.err = errors.Join(b.err, g.addFailure(ctx, timed, s, limit))
+				b.err = errors.Join(b.err, g.addFailure(ctx, timed, sc, s, limit))
 			}
 		}
 		return func() { g.ran, g.err, g.busy = g.ran+uint64(len(b.seeds)), b.err, false }
@@ -169,7 +177,7 @@ func (g *group) findMisfits(ctx context.Context, seeds []*seed) (misfits []*Test
 }
 
 // addFailure records a failing order, and runs it again if its failure is new.
-func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Duration) error {
+func (g *group) addFailure(ctx, timed context.Context, sc *scheduler, s *seed, limit time.Duration) error {
 	same := func(f orderFailure) bool {
 		return f.failure.Headline() == s.failure.Headline() && slices.Equal(f.failedTests(), s.failedTests())
 	}
@@ -177,15 +185,17 @@ func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Durat
 		g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation
 		return nil
 	}
-	again := g.pkg.runBatch(ctx, g.request(0), s.number, s.number, allow(limit))
+	rerun := g.runs(ctx, g.request(0), s.number, s.number, limit)
+	sameOrder := g.runs(timed, g.request(s.number), g.seed(orders), g.seed(orders+confirmations-1), limit)
+	results := sc.spread(slices.Concat(rerun, sameOrder))
+	again, others := results[0], join(results[1:])
 	reproduced := again.err == nil && again.seeds[0].failure != nil && siteOf(again.seeds[0].failure) == siteOf(s.failure)
-	others, err := g.pkg.run(timed, g.request(s.number), g.seed(orders), g.seed(orders+confirmations-1))
 	always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
-		return err != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
+		return others.err != nil || slices.ContainsFunc(others.seeds, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
 	})
-	repeats := slices.DeleteFunc(others, func(o *seed) bool { return o.failure == nil || siteOf(o.failure) != siteOf(s.failure) })
-	g.failures = append(g.failures, orderFailure{seed: s, always: always, reproduced: reproduced, repeats: len(repeats), varies: len(repeats) < len(others)})
-	return errors.Join(again.err, err)
+	repeats := slices.DeleteFunc(others.seeds, func(o *seed) bool { return o.failure == nil || siteOf(o.failure) != siteOf(s.failure) })
+	g.failures = append(g.failures, orderFailure{seed: s, always: always, reproduced: reproduced, repeats: len(repeats), varies: len(repeats) < len(others.seeds)})
+	return errors.Join(again.err, others.err)
 }
 
 // checkShuffled records an omission if a group did not run in all orders. One is enough if the time

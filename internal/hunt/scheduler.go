@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/memory"
@@ -42,6 +43,7 @@ type scheduler struct {
 	groups   []*group
 	arrivals <-chan []*Test // of each package, when it has been built
 	pending  int            // packages that have not arrived
+	offers   chan job       // of running jobs; received while a core is idle
 }
 
 // admit adds the tests of a package, in the same place whenever they arrive.
@@ -227,6 +229,16 @@ type batch struct {
 	loading time.Duration // real time spent on cached directories
 }
 
+// join returns the seeds of consecutive batches, up to the first error.
+func join(batches []batch) (all batch) {
+	for _, b := range batches {
+		if all.err == nil {
+			all.seeds, all.err = append(all.seeds, b.seeds...), b.err
+		}
+	}
+	return all
+}
+
 // finishTurn records the result of a turn that took some real time, and adds the work that follows
 // from it.
 func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
@@ -268,6 +280,30 @@ func (sc *scheduler) recordTurn(turn turn, b batch, took time.Duration) {
 // A job runs on a goroutine of its own. It returns the function that applies its result.
 type job func() (apply func())
 
+// spread makes the runs of a job, on its own core and on any that become idle.
+func (sc *scheduler) spread(runs []func() batch) []batch {
+	var wg sync.WaitGroup
+	results, ownCore := make([]batch, len(runs)), make(chan bool, 1)
+	wg.Add(len(runs))
+	for i, run := range runs {
+		part := func() (apply func()) {
+			defer wg.Done()
+			results[i] = run()
+			return func() {}
+		}
+		select {
+		case sc.offers <- part:
+		case ownCore <- true:
+			go func() {
+				part()
+				<-ownCore
+			}()
+		}
+	}
+	wg.Wait()
+	return results
+}
+
 // nextJob returns the next job, or nil if there is none until another one ends. Jobs stop at the end
 // of the hunt's time, except for those that a default hunt owes.
 //
@@ -293,7 +329,7 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 			continue
 		}
 		if g, to := whole.next(sc.tests, s, left); g != nil {
-			return g.job(ctx, until(g.owed(s)), timed, to)
+			return g.job(ctx, until(g.owed(s)), timed, sc, to)
 		}
 	}
 	if !ok {
@@ -352,7 +388,14 @@ func (sc *scheduler) runSeeds(ctx context.Context, c *clock, limit time.Duration
 			shown = time.Now()
 			sc.showProgress(timed.left())
 		}
+		offers := sc.offers
+		if running >= cores {
+			offers = nil
+		}
 		select {
+		case part := <-offers:
+			running++
+			go func() { results <- part() }()
 		case apply := <-results:
 			running--
 			apply()
