@@ -46,8 +46,8 @@ type suspicion struct {
 	site    string
 }
 
-// huntFaults tries the fault points of the tests that have passed, until timed ends. Runs that have
-// begun then go on, unless ctx ends.
+// huntFaults tries the fault points of the tests that have passed, until timed ends. The runs that have
+// ended by then still get their verdicts, unless ctx ends.
 func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*subject) *faultRecord {
 	c := &campaign{subjects: all, duplicates: settings.Duplicates, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
 	var rules []onefault.Test
@@ -65,7 +65,7 @@ func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*su
 	each(c.batches(), func(batch []int) {
 		if timed.Err() == nil {
 			c.showProgress(settings, timed.left())
-			c.try(ctx, batch)
+			c.try(ctx, timed, batch)
 		}
 	})
 	var total verdict
@@ -140,8 +140,8 @@ func (c *campaign) batches() (list [][]int) {
 	return list
 }
 
-// try runs each fault of a batch's targets, and records the confirmed findings.
-func (c *campaign) try(ctx context.Context, batch []int) {
+// try runs each fault of a batch's targets while timed lasts, and records the confirmed findings.
+func (c *campaign) try(ctx, timed context.Context, batch []int) {
 	var (
 		variants []wire.Variant
 		slowest  time.Duration
@@ -153,12 +153,12 @@ func (c *campaign) try(ctx context.Context, batch []int) {
 			variants, slowest = append(variants, s.variant(wire.Faults{Fault: f, Patience: shortPatience})), max(slowest, s.perSeed)
 		}
 	}
-	results := s.runAll(ctx, variants, slowest)
-	if ctx.Err() != nil {
-		return
-	}
+	results := s.runAll(timed, variants, slowest)
 	for _, i := range batch {
 		t, runs := c.targets[i], map[wire.FaultKind]*seed{}
+		if len(results) < len(t.Faults) {
+			return
+		}
 		for _, f := range t.Faults {
 			runs[f.Kind], results = results[0], results[1:]
 		}

@@ -96,13 +96,17 @@ func unended(err error) *seed {
 }
 
 // runAll makes runs of the package's tests, in few processes. A result has no aftermath if its run
-// crashes the binary, or takes far longer than the slowest test should.
+// crashes the binary, or takes far longer than the slowest test should. If ctx ends, the list is short.
 func (s *subject) runAll(ctx context.Context, variants []wire.Variant, slowest time.Duration, env ...string) (list []*seed) {
 	req := s.request()
 	req.Variants = variants
 	for len(list) < len(variants) {
 		b := s.pkg.runBatch(ctx, req, uint64(len(list))+1, uint64(len(variants)), allow(runLimit(slowest)), env...)
-		if list = append(list, b.seeds...); len(b.seeds) == 0 {
+		list = append(list, b.seeds...)
+		if ctx.Err() != nil {
+			break
+		}
+		if len(b.seeds) == 0 {
 			list = append(list, unended(b.err))
 		}
 	}
@@ -114,7 +118,11 @@ func (s *subject) runAll(ctx context.Context, variants []wire.Variant, slowest t
 
 // run is runAll for one fault of this test.
 func (s *subject) run(ctx context.Context, f wire.Faults, env ...string) *seed {
-	return s.runAll(ctx, []wire.Variant{s.variant(f)}, s.perSeed, env...)[0]
+	runs := s.runAll(ctx, []wire.Variant{s.variant(f)}, s.perSeed, env...)
+	if len(runs) == 0 {
+		return unended(ctx.Err())
+	}
+	return runs[0]
 }
 
 func runOf(s *seed) onefault.Run {
