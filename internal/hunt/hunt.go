@@ -196,6 +196,7 @@ func (r *record) collect(ctx context.Context, b *builder) error {
 		}
 	}
 	r.interrupted = ctx.Err() != nil
+	fmt.Fprintln(s.Progress, "confirming any failures")
 	work.confirm(ctx)
 	r.took = b.clock.now().Sub(began)
 	work.diagnose(ctx)
