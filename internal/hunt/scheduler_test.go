@@ -288,3 +288,23 @@ func TestNoMoreOrdersThanSeeds(t *testing.T) {
 		}
 	}
 }
+
+// Each run waits for the other, so one of them needs the idle core.
+func TestSpreadUsesIdleCore(t *testing.T) {
+	sc := &scheduler{offers: make(chan job)}
+	go func() { (<-sc.offers)() }()
+	meeting := make(chan bool)
+	all := join(sc.spread([]func() batch{
+		func() batch {
+			meeting <- true
+			return batch{seeds: []*seed{{number: 1}}, err: errInterrupted}
+		},
+		func() batch {
+			<-meeting
+			return batch{seeds: []*seed{{number: 2}}}
+		},
+	}))
+	if len(all.seeds) != 1 || all.seeds[0].number != 1 || all.err == nil {
+		t.Errorf("got %d seeds and error %v; want only seed 1, and its error", len(all.seeds), all.err)
+	}
+}
