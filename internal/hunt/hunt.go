@@ -165,7 +165,7 @@ func (r *record) fail(err error) {
 func (r *record) collect(ctx context.Context, b *builder) error {
 	s := r.settings
 	arrivals, built, resume := make(chan []*Test, len(r.packages)), make(chan error, 1), b.clock.pause()
-	work := &scheduler{settings: s, arrivals: arrivals, pending: len(r.packages)}
+	work := &scheduler{settings: s, arrivals: arrivals, pending: len(r.packages), offers: make(chan job)}
 	go func() {
 		last, err := r.build(ctx, b, arrivals)
 		resume()
@@ -196,6 +196,7 @@ func (r *record) collect(ctx context.Context, b *builder) error {
 		}
 	}
 	r.interrupted = ctx.Err() != nil
+	fmt.Fprintln(s.Progress, "confirming any failures")
 	work.confirm(ctx)
 	r.took = b.clock.now().Sub(began)
 	work.diagnose(ctx)
