@@ -6,8 +6,8 @@ package sched
 // runs by itself depends on the machine. It is called before the world runs.
 func (w *World) CollectGarbage() { rtSetCollect(w.rt, collect) }
 
-// DroppedFinalizers counts the finalizers and cleanups that programs have set in worlds that do not collect garbage.
-func DroppedFinalizers() uint64 { return rtDroppedFinalizers() }
+// Attachments counts the finalizers, cleanups and weak pointers that programs have asked for, in all worlds so far.
+func Attachments() uint64 { return rtAttachments() }
 
 // collect is runtime.GC on a host. It is a scheduling point.
 func collect() {

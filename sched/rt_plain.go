@@ -27,7 +27,7 @@ func rtExit()                                                  { needsSim() }
 func rtGo(p *rtProcess, f func()) uint32                       { needsSim(); return 0 }
 func rtInit(int, []string)                                     {}
 func rtSetCollect(w *rtWorld, f func())                        {}
-func rtDroppedFinalizers() uint64                              { return 0 }
+func rtAttachments() uint64                                    { return 0 }
 func rtCollect() (found int, start [2]bool)                    { return 0, start }
 func rtRunDue(kind int)                                        {}
 func rtPause(p *rtProcess)                                     { p.state = processPaused }

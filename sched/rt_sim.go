@@ -33,7 +33,7 @@ func rtExit()
 func rtGo(p *rtProcess, f func()) uint32
 func rtInit(program int, values []string)
 func rtSetCollect(w *rtWorld, f func())
-func rtDroppedFinalizers() uint64
+func rtAttachments() uint64
 func rtCollect() (found int, start [2]bool)
 func rtRunDue(kind int)
 func rtPause(p *rtProcess)

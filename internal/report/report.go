@@ -44,7 +44,7 @@ type Report struct {
 	Rerun          string   `json:"rerun"`
 	RerunMinimized string   `json:"rerunMinimized,omitempty"`
 	Continue       string   `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
-	Diagnose       *Offer   `json:"diagnose,omitempty"` // if the sweep had no time for a diagnosis, or only for a brief one
+	Diagnose       *Offer   `json:"diagnose,omitempty"` // if the sweep had no time for a diagnosis, or has favored its seeds
 	SetAside       []string `json:"setAside,omitempty"` // flags, each of which sets the cause aside
 	Debug          string   `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
 

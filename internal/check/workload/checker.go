@@ -51,9 +51,10 @@ type Checker struct {
 
 	calmInvariant bool // the test has added an invariant since the last fault
 
-	dropped   uint64 // sched.DroppedFinalizers before the run
 	confirmed bool   // see Confirm
 	loaded    uint64 // the steps until the checks of a workload last began
+
+	attachments uint64 // see sched.Attachments; before the run
 
 	lastChecks bool // NoLeaks and Stops have begun
 	stopping   bool // Stops has begun to stop the hosts
@@ -68,7 +69,7 @@ func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcom
 	if request.Terms.Finalizers {
 		out.NoteUses() // too slow for all runs; see the appeal that sets the term
 	}
-	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks, dropped: sched.DroppedFinalizers()}
+	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks, attachments: sched.Attachments()}
 }
 
 // Conclude completes the facts of a world that has ended.

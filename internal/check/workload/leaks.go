@@ -303,7 +303,7 @@ func (l *leakCheck) report(leak leaks.Leak) {
 	l.found = append(l.found, leak.Origin())
 	w.Fail(f)
 	l.failed = l.failed || !w.out.IsKnown(f)
-	mayEnd := leak.Goroutine != nil && sched.DroppedFinalizers() > w.dropped
+	mayEnd := leak.Goroutine != nil && w.hasFinalizers()
 	if !f.Presumed && (mayEnd || leak.Locking()) {
 		w.facts.DoubtfulLeak = true
 	}

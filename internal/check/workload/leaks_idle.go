@@ -48,6 +48,9 @@ func (l *leakCheck) idle(d time.Duration, isOver func() bool) {
 	}
 }
 
+// hasFinalizers reports whether a garbage collection could make a difference to the hosts.
+func (w *Checker) hasFinalizers() bool { return sched.Attachments() > w.attachments }
+
 // finalize runs the finalizers of the processes with one of some classes of goroutines, if the hosts have
 // any. A descriptor that only a finalizer closes has leaked all the same.
 func (l *leakCheck) finalize(classes []leaks.Class) {
@@ -56,7 +59,7 @@ func (l *leakCheck) finalize(classes []leaks.Class) {
 	for _, c := range classes {
 		hosts[c.Host] = hosts[c.Host] || c.Kind == leaks.Goroutine
 	}
-	for i := 0; i < collections && l.w.Collects; i++ {
+	for i := 0; i < collections && l.w.Collects && l.w.hasFinalizers(); i++ {
 		sched.Enter()
 		for _, h := range l.w.CheckedHosts() {
 			if p := h.UnderTest(); p != nil && hosts[h.String()] {

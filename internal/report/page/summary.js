@@ -149,7 +149,7 @@ function summary() {
 			${section('First difference from a passing run', difference())}
 			${diagnosis?.remark && html`<p class="note">${diagnosis.remark}</p>`}
 			${report.diagnose && notice(`A full diagnosis takes about ${report.diagnose.cpu / 1e9}s of CPU time:`, command(report.diagnose.command))}
-			${diagnosis?.complete === false && !diagnosis.brief && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
+			${diagnosis?.complete === false && !report.diagnose && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
 		</div><div>
 			${failures()}
 			${section('Notes', report.notes?.map(note => html`<p class="note">${note}</p>`))}

@@ -57,7 +57,8 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 
 // observe adds the facts of a run to its report, which takes one more run.
 func (dg *diagnoser) observe(r *run, rep *report.Report) {
-	if r.out.RanAway() || !r.out.Repeats() || !dg.affords(r.took) {
+	isUnread := dg.opts.Tool != nil && dg.set.Shrink == 0 && dg.set.Verbose < 1 // a hunt takes only the verdict
+	if isUnread || r.out.RanAway() || !r.out.Repeats() || !dg.affords(r.took) {
 		return
 	}
 	dg.sweep.Enter(sweep.Diagnosing)
@@ -138,10 +139,10 @@ func (dg *diagnoser) diagnose(r *run, rep *report.Report, budget diagnose.Budget
 		rep.Notes = slices.Concat(d.Outcome.Notes, rep.Notes[len(r.out.Notes):])
 	}
 	dg.reporter.noteEarlierFailure(r, rep, d.Outcome)
-	dg.suggestContinuing(rep, rep.Rerun)
-	if d.Diagnosis.Brief {
+	if budget.Saving > 0 && !d.Complete {
 		dg.offerDiagnosis(r, rep)
 	}
+	dg.suggestContinuing(rep, rep.Rerun)
 	return d
 }
 

@@ -98,7 +98,7 @@ func (se *session) commandsOf(in input) testbin.Commands {
 
 // suggestContinuing gives an incomplete diagnosis the command that continues from a rerun.
 func (se *session) suggestContinuing(rep *report.Report, rerun string) {
-	if !rep.Diagnosis.Complete && !rep.Diagnosis.Brief {
+	if !rep.Diagnosis.Complete && rep.Diagnose == nil {
 		rep.Continue = fmt.Sprintf("%s -dst.shrink=%dm", rerun, 5*max(se.set.Shrink, time.Minute)/time.Minute)
 	}
 }

@@ -32,12 +32,11 @@ func (h *harness) nextSeed() {
 		h.end(remote)
 		before := h.state.get()
 		h.t.Run(h.subtest(in.Run), func(t *testing.T) {
+			h.console.print(string(remote.Output))
 			t.Logf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
 			testbin.FailRecorded(t)
 		})
-		if testing.Verbose() {
-			h.console.print(string(remote.Output))
-		} else {
+		if !testing.Verbose() {
 			h.state.dropLog(before)
 		}
 		return

@@ -30,7 +30,8 @@ func (rg *regressions) announceCost(r *run) {
 	cost := func(runs uint64) time.Duration {
 		return max(time.Duration(float64(runs)*float64(each)).Round(time.Second), time.Second)
 	}
-	rg.console.show(fmt.Sprintf("the verification takes %d to %d runs, or about %v to %v of CPU time", least, least+more, cost(least), cost(least+more)))
+	const format = "the verification takes about %v of CPU time (%d runs), and up to %v if a saved run no longer applies"
+	rg.console.show(fmt.Sprintf(format, cost(least), least, cost(least+more)))
 }
 
 // concludeVerification says what -dst.verify has shown, if no run has failed.

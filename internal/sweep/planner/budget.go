@@ -127,8 +127,8 @@ func (b Budget) limit(t Task, p Price, others time.Duration) diagnose.Budget {
 	case b.favorsSeeds():
 		limit.CPU = share(min(whole, b.CPU/diagnosisShare-b.Diagnosis))
 		limit.Saving = limit.CPU
-		if t.First {
-			limit.Saving = share(whole)
+		if t.First { // a run that needs longer rarely becomes a scenario
+			limit.Saving = max(limit.CPU, min(share(whole), own))
 		}
 		if t.Explained || limit.CPU == 0 {
 			limit.CPU = 1

@@ -107,6 +107,7 @@ func TestLimitOfJob(t *testing.T) {
 func TestSeedsComeFirst(t *testing.T) {
 	const fixed = (fullRuns + fixedRuns) * time.Second
 	const fifth, rest = 2*time.Minute - fixed, 9*time.Minute - fixed
+	const usual = (usualRuns + fullRuns) * time.Second
 	type rows = []triage.Subject
 	lost := subject("lost", 5, 6, 7, 8, 9)
 	panicked := subject("panic", 1, 2, 3, 4, 5)
@@ -118,9 +119,9 @@ func TestSeedsComeFirst(t *testing.T) {
 		message     string
 		cpu, saving time.Duration
 	}{
-		"a fifth, and the rest for a file":  {rows{lost}, 0, setting.Unset, "lost", fifth, rest},
-		"only the file after the fifth":     {rows{lost}, 2 * time.Minute, setting.Unset, "lost", 1, rest},
-		"only the file of a panic":          {rows{panicked}, 0, setting.Unset, "panic", 1, rest},
+		"a fifth":                           {rows{lost}, 0, setting.Unset, "lost", fifth, fifth},
+		"only the file after the fifth":     {rows{lost}, 2 * time.Minute, setting.Unset, "lost", 1, usual},
+		"only the file of a panic":          {rows{panicked}, 0, setting.Unset, "panic", 1, fifth},
 		"no second seed of a panic":         {rows{diagnosed(panicked, crash, 1)}, 0, setting.Unset, "", 0, 0},
 		"a second seed within the fifth":    {rows{diagnosed(lost, crash, 1)}, 0, setting.Unset, "lost", fifth, fifth},
 		"no second seed after the fifth":    {rows{diagnosed(lost, nil, 9)}, 2 * time.Minute, setting.Unset, "", 0, 0},

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"weak"
 
 	"github.com/dstkit/dst"
 )
@@ -232,6 +233,29 @@ func TestFinalizerEndsGoroutine(t *testing.T) {
 			dst.Run(t, test(true), dst.Seeds(1), dst.ExpectFailure("goroutine leak: .* the number grew"))
 		})
 	}
+}
+
+// A janitor ends once its weak pointer is nil. The bug keeps the cache.
+func TestWeakPointerEndsGoroutine(t *testing.T) {
+	test := func(bug bool) func(*dst.World) {
+		return alone(func(*dst.World) func(int) error {
+			var kept []*[100]int
+			return func(int) error {
+				cache := new([100]int)
+				go func(p weak.Pointer[[100]int]) {
+					for p.Value() != nil {
+						time.Sleep(time.Minute)
+					}
+				}(weak.Make(cache))
+				if bug {
+					kept = append(kept, cache)
+				}
+				return nil
+			}
+		})
+	}
+	dst.Run(t, test(false), dst.Seeds(1))
+	dst.Run(t, test(true), dst.Seeds(1), dst.ExpectFailure("goroutine leak: .* the number grew"))
 }
 
 func TestKnownFailureHidesNoOther(t *testing.T) {

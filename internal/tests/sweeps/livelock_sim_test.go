@@ -187,7 +187,7 @@ func init() {
 			}
 			var kept []*os.File
 			leak := func(_ context.Context, call dst.Call) error {
-				if call.ID%20 != 0 {
+				if call.ID%60 != 0 {
 					return nil
 				}
 				f, err := os.Open("/")
@@ -265,8 +265,7 @@ func TestSavedFailureGetsAllExperiments(t *testing.T) {
 		t.Skip("minimizes failures")
 	}
 	p := newProject(t, "rare-leak")
-	p.run("LARGE=1", "-dst.seed=2").Passes(t).Says(t,
-		"1 seed skipped the check for leaks that grow under load (NoLeaks)", "to run it, add a seed such as 1, 41 or 81")
+	p.run("LARGE=1", "-dst.seed=2").Passes(t)
 	p.run("-dst.seed=2", "-dst.shrink=1s").Has(t, "file leak")
 	p.run("LARGE=1", "-dst.seeds=kept", "-dst.shrink=0").Has(t, "file leak").HasNot(t, "out of date")
 }

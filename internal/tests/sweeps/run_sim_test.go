@@ -162,7 +162,7 @@ func TestManyFailures(t *testing.T) {
 	if n := strings.Count(r.Out, "chatter"); n != 1 {
 		t.Errorf("output is shown of %d seeds", n)
 	}
-	if n := strings.Count(r.Out, "report: "); n != 100+1 { // the first is repeated in the block
+	if n := strings.Count(r.Out, "report: "); n != 1+1 { // only the first, which is repeated in the block
 		t.Errorf("%d seeds have a report", n)
 	}
 }

@@ -139,7 +139,7 @@ func TestExceededLimitIsDiagnosed(t *testing.T) {
 
 func TestRunawayIsNotDiagnosedBeyondBudget(t *testing.T) {
 	env := []string{"DST_LIMITS=memory=64MiB"}
-	r := child.RunIn(t, t.TempDir(), "memory after crash", env, "-dst.shrink=1ms").Has(t, "there was no time for a diagnosis")
+	r := child.RunIn(t, t.TempDir(), "memory after crash", env, "-dst.shrink=1ms").Has(t, "diagnose in about")
 	r.HasNot(t, "page:")
 }
 

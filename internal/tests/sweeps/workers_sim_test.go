@@ -94,9 +94,9 @@ func TestWorkers(t *testing.T) {
 			t.Errorf("%d of 120 runs printed something:\n%s", n, dealt)
 		}
 		// Without workers all runs, and those of failures that are looked at again; with three,
-		// seven of the first seeds of each call, and the failures. The first failure of each call runs twice.
-		if all < "120" || some != "20" {
-			t.Errorf("%s: the test's process ran %s and %s seeds, want 120 and 20", v, all, some)
+		// seven of the first seeds of each call, and its first failure, which runs twice.
+		if all < "120" || some != "18" {
+			t.Errorf("%s: the test's process ran %s and %s seeds, want 120 and 18", v, all, some)
 		}
 	}
 }
