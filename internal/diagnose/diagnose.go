@@ -66,6 +66,9 @@ func NotReproduced(kind event.FailureKind, rerun *trial.Outcome) error {
 // depend on the machine.
 const ManySteps = 25_000
 
+// cheapSearch is the CPU time up to which any saved failure gets the whole search, which makes it last best.
+const cheapSearch = 2 * time.Second
+
 // isSlow reports whether there is time for few reruns, given the CPU time of one.
 func (c *Case) isSlow(cost time.Duration) bool {
 	many := uint64(ManySteps)
@@ -73,7 +76,8 @@ func (c *Case) isSlow(cost time.Duration) bool {
 		many /= 2
 	}
 	costly := len(c.Failed.Binaries) > 0 || c.Failed.Steps() > many || c.Failed.RanAway()
-	return costly || c.Budget.Saving > 0 && searchRuns*cost >= c.Budget.CPU
+	lacksTime := c.Budget.Saving > 0 && searchRuns*cost > max(c.Budget.CPU, cheapSearch)
+	return costly || lacksTime
 }
 
 // An inquiry is a diagnosis in progress.

@@ -101,7 +101,8 @@ func (q *inquiry) explainDefaultSchedule() {
 	n.sharpen()
 	// Only the earliest deviation departs from the failing run itself.
 	races := n.races()
-	if len(races) == 0 || len(races) < len(n.plan.Deviations) || !q.concerns(races[0]) || q.onlySetTiming(q.search.Plan(), races) {
+	isDescribed := len(races) > 0 && len(races) == len(n.plan.Deviations)
+	if !isDescribed || !q.concerns(races[0]) || q.onlySetTiming(q.search.Plan(), races) {
 		return
 	}
 	if q.independentOfNoise(q.search.Plan(), n.plan, races[0].At) {

@@ -80,12 +80,12 @@ func (x Sample) IsDiagnosable() bool {
 	return x.Verdict == Failed && x.Symptom.Kind.Repeats() && !x.Presumed
 }
 
-// Cost estimates the work of diagnosing a run of the seed with some faults. Each fault adds reruns to a
+// cost estimates the work of diagnosing the seed. Each fault adds reruns to a
 // fixed number, and lost data doubles them. Most reruns leave out the waits that make a seed long. It does
 // not use times, so that each machine chooses the same seeds.
-func (x Sample) Cost(faults int) float64 {
+func (x Sample) cost() float64 {
 	const fixed = 4
-	reruns := fixed + faults
+	reruns := fixed + x.Faults
 	if x.Families&point.LostData != 0 {
 		reruns *= 2
 	}
@@ -94,7 +94,7 @@ func (x Sample) Cost(faults int) float64 {
 
 // CompareSamples puts cheap samples first, and the first failures of their seeds before later ones. Presumed ones come last.
 func CompareSamples(a, b *Sample) int {
-	return cmp.Or(falseFirst(a.Presumed, b.Presumed), falseFirst(a.Later(), b.Later()), cmp.Compare(a.Cost(a.Faults), b.Cost(b.Faults)))
+	return cmp.Or(falseFirst(a.Presumed, b.Presumed), falseFirst(a.Later(), b.Later()), cmp.Compare(a.cost(), b.cost()))
 }
 
 // Samples returns a sample for each different failure of a run. Only a run that has failed has more than one.

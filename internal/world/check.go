@@ -228,8 +228,9 @@ func (w *World) within(name string, d time.Duration, f func()) {
 	var timer sched.Event
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()
+	followsBody := w.status.givenUp // as do the faults that NoLeaks repeats
 	w.sw.Schedule(&timer, w.sw.Now()+int64(min(max(d, 0), LongestWait)), fire(func() {
-		if !p.Dead() && !w.status.givenUp {
+		if !p.Dead() && (followsBody || !w.status.givenUp) {
 			w.status.fail(adapter{w}.Blame(failure, goroutine))
 			w.status.stop()
 		}

@@ -122,15 +122,13 @@ func narrowedMix(h *hearing) *trial.Input {
 			terms.Usual = nil
 			return h.under(terms)
 		}
-		if mayBeArtifact || !isStall(f) && h.isReported(f) && h.failsOnlyIfNarrowed() {
+		deservesControl := !isStall(f) && h.reports != nil && h.reports(f) // it can only add this note
+		if mayBeArtifact || deservesControl && h.failsOnlyIfNarrowed() {
 			h.out.Note(fmt.Sprintf("the workload ended with only %s; if the test needs all operations to the end, set Workload.FixedMix", mix.Subset))
 		}
 	}
 	return nil
 }
-
-// isReported reports whether a note on a failure would be read, and so is worth a control run.
-func (h *hearing) isReported(f *event.Failure) bool { return h.reports != nil && h.reports(f) }
 
 // failsOnlyIfNarrowed reports whether the fault-free run fails, and passes with all operations.
 func (h *hearing) failsOnlyIfNarrowed() bool {

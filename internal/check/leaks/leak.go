@@ -13,6 +13,7 @@ type Leak struct {
 	*Resource    // an example
 	Count, Usual int
 	Evidence     string
+	Presumed     bool // see [event.Failure]
 }
 
 // Evidence describes the growth of a trend.

@@ -175,22 +175,23 @@ func (l *leakCheck) largeSuspects(levels leaks.Levels) []leaks.Class {
 	return slices.DeleteFunc(l.suspects(levels), func(class leaks.Class) bool { return levels[class] < l.usual().Usual(class)+many })
 }
 
-const presumption = "it is presumed to grow, as in other runs"
-
 // presume reports the large suspects whose leak is known, or has failed an earlier seed. Repetitions would only confirm that.
 func (l *leakCheck) presume(levels leaks.Levels) {
+	sched.Enter()
+	defer sched.Leave()
 	w, suspects := l.w, l.suspects(levels)
 	for _, c := range l.largeSuspects(levels) {
-		sched.Enter()
-		if now := l.census(); len(now[c]) > 0 {
-			cause := now.Cause(leaks.Typical(now[c], nil), suspects).Class
-			leak := leaks.Leak{Resource: leaks.Typical(now[cause], nil), Count: len(now[cause]), Evidence: presumption}
-			f := l.failureOf(leak)
-			if w.out.IsAccepted(f) || w.request.Listed != nil && w.request.Listed(&f) {
-				l.report(leak)
-			}
+		now := l.census()
+		if len(now[c]) == 0 { // it was a part of another leak
+			continue
 		}
-		sched.Leave()
+		members := now[now.Cause(leaks.Typical(now[c], nil), suspects).Class]
+		leak := leaks.Leak{Resource: leaks.Typical(members, nil), Count: len(members), Evidence: "it is presumed to keep growing", Presumed: true}
+		f := l.failureOf(leak)
+		isListed := w.request.Listed != nil && w.request.Listed(&f)
+		if isListed || w.out.IsAccepted(f) {
+			l.report(leak)
+		}
 	}
 }
 
@@ -288,7 +289,7 @@ func (l *leakCheck) failureOf(leak leaks.Leak) event.Failure {
 	}
 	f.Kind, f.Host, f.Stack = event.Leak, leak.Host, leak.Stack()
 	f.Place = cmp.Or(origin.Place, f.Place)
-	f.Presumed = leak.Evidence == presumption
+	f.Presumed = leak.Presumed
 	if g := leak.Goroutine; g != nil {
 		f.Goroutine = g.Number
 	}

@@ -59,8 +59,6 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 // repeat makes one repetition, and reports whether the workload still works.
 func (r *repetitions) repeat(suspects []leaks.Class) bool {
 	w := r.w
-	r.limitTime(min(w.Limit, checksTime) + maxTCPWait) // a fault of the test's own may hang
-	defer r.limitTime(checksTime)
 	endFaults := r.beginFaults(suspects)
 	attempts := r.runLoads()
 	endFaults()
@@ -73,13 +71,6 @@ func (r *repetitions) repeat(suspects []leaks.Class) bool {
 		c := r.workloads[0] // the faults may have left no time for a success
 		return anySucceeded(c.runBatch(c.ops, len(c.ops)))
 	})
-}
-
-// limitTime lets the run go on for d.
-func (r *repetitions) limitTime(d time.Duration) {
-	sched.Enter()
-	defer sched.Leave()
-	r.w.sw.SetLimit(r.w.sw.Elapsed() + d)
 }
 
 // runLoads runs all rounds of the workloads.

@@ -6,10 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -46,20 +49,27 @@ func panicsAfterCrash(w *dst.World) {
 	}, dst.Crashes)
 }
 
-// keepsFiles has a large run, whose operation keeps a file open until it has so many.
-func keepsFiles(limit int) func(*dst.World) {
-	return func(w *dst.World) {
-		w.Host("peer", func() error { return retry(2 * time.Millisecond) })
-		var kept []*os.File
-		open := func(context.Context, dst.Call) error {
-			if len(kept) == limit {
-				return nil
-			}
-			f, err := os.Open("/")
-			kept = append(kept, f)
-			return err
+// keepFiles starts an operation that keeps a file open until it has so many.
+func keepFiles(w *dst.World, limit int) *dst.Clients {
+	var kept []*os.File
+	open := func(context.Context, dst.Call) error {
+		if len(kept) == limit {
+			return nil
 		}
-		w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.NoLeaks}, dst.Op{Name: "open", Do: open}).Wait()
+		f, err := os.Open("/")
+		kept = append(kept, f)
+		return err
+	}
+	return w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.NoLeaks}, dst.Op{Name: "open", Do: open})
+}
+
+// largeRun is a test of keepFiles beside a host with frequent heartbeats.
+func largeRun(limit int) func(*testing.T) {
+	return func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("peer", func() error { return retry(2 * time.Millisecond) })
+			keepFiles(w, limit).Wait()
+		})
 	}
 }
 
@@ -81,9 +91,40 @@ func init() {
 		w.Host("indexer", func() error { return work(3_000_000) })
 		time.Sleep(time.Minute)
 	})
+	child.Tests["needs its database"] = counted(func(w *dst.World) {
+		db := w.Host("db", func() error { return http.ListenAndServe(":80", nil) }).WaitTCP(80)
+		api := w.Host("api", func() error {
+			conn, err := net.Dial("tcp", "db:80")
+			if err != nil {
+				return err
+			}
+			return errors.Join(conn.Close(), http.ListenAndServe(":80", nil))
+		}).WaitTCP(80)
+		db.Crash()
+		api.Crash()
+		api.Restart()
+		time.Sleep(time.Second)
+		db.Restart()
+		api.WaitTCP(80)
+	})
+	child.Tests["hanging fault"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			var hasEnded atomic.Bool
+			w.AddFault(dst.Fault{Name: "reload", Inject: func(*dst.Host) {
+				for hasEnded.Load() {
+					time.Sleep(time.Minute)
+				}
+			}})
+			w.Host("store", func() error { return retry(time.Minute) })
+			keepFiles(w, -1)
+			w.Chaos(dst.Chaos{Hosts: []string{"store"}}).Wait()
+			hasEnded.Store(true)
+			w.Eventually("it works", time.Second, func() error { return errors.New("not yet") })
+		})
+	}
 	child.Tests["panics after crash"] = counted(panicsAfterCrash)
-	child.Tests["leak in each call"] = func(t *testing.T) { dst.Run(t, keepsFiles(-1)) }
-	child.Tests["large pool"] = func(t *testing.T) { dst.Run(t, keepsFiles(200)) }
+	child.Tests["leak in each call"] = largeRun(-1)
+	child.Tests["large pool"] = largeRun(200)
 	child.Tests["uneven seeds"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			seed := w.Seed()
@@ -112,6 +153,18 @@ func TestRepeatedFailureRunsOnce(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestFailedRestartNeedsNoControl(t *testing.T) {
+	t.Parallel()
+	if n := runsOf(child.Run(t, "needs its database", "-dst.seed=1").Passes(t), 1); n != 1 {
+		t.Errorf("the seed ran %d times", n)
+	}
+}
+
+func TestRepeatedFaultHasALimitAfterAFailure(t *testing.T) {
+	t.Parallel()
+	child.Run(t, "hanging fault", "-dst.seed=2").Has(t, "it works", `reload" has not returned after 20m`)
 }
 
 func TestLeakIsConfirmedOnce(t *testing.T) {
