@@ -156,7 +156,7 @@ func (p *Pool) start() bool {
 func (p *Pool) addWorker() {
 	w := startWorker(p.binary, p.sweep.Test, p.token, p.queue.counter)
 	w.place = p.queue.take()
-	w.send(Job{Seeds: p.seeds, Place: w.place, Until: max(p.sweep.Until.UnixMilli(), 0), Memory: p.memory}.encode())
+	w.send(Job{Seeds: p.seeds, Listed: p.sweep.Listed(), Place: w.place, Until: max(p.sweep.Until.UnixMilli(), 0), Memory: p.memory}.encode())
 	p.ahead = append(p.ahead, w)
 }
 

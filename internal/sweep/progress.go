@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"sync"
@@ -15,7 +16,8 @@ import (
 // the dst command prints the line at growing intervals.
 type progress struct {
 	began, last time.Time
-	ran         uint64 // seeds since it began
+	resumed     time.Time // when other work than seeds was last shown, or zero
+	ran         uint64    // seeds since then, or since it began
 	shown       bool
 }
 
@@ -51,6 +53,7 @@ func (s *Sweep) ShowProgress() {
 
 // ShowStatus puts a text on the progress line, and reports whether the user can see that line.
 func (s *Sweep) ShowStatus(text string) bool {
+	s.progress.resumed, s.progress.ran = time.Now(), 0 //dst:ignore wallclock outside of worlds
 	s.progress.show(func(time.Time) string { return s.Test.Name + ": " + text })
 	return terminal() != nil || testbin.Relay() != nil
 }
@@ -87,7 +90,7 @@ func (p *progress) text(s *Sweep, now time.Time) string {
 	if n := len(s.Failed); n > 0 {
 		text += fmt.Sprintf(", %d failed", n)
 	}
-	rate := float64(p.ran) / now.Sub(p.began).Seconds()
+	rate := float64(p.ran) / now.Sub(cmp.Or(p.resumed, p.began)).Seconds()
 	if rate < 100 {
 		text += fmt.Sprintf(", %.3g a second", rate)
 	} else { // without an exponent

@@ -29,13 +29,14 @@ import (
 // A Job is a run that is requested from a worker.
 type Job struct {
 	Seed    uint64
-	Seeds   Seeds        `json:",omitzero"` // of which the worker runs those that it takes from the queue
-	Place   uint64       `json:",omitzero"` // of the first of them
-	Rerun   *trial.Input `json:",omitzero"` // nil for the first runs of Seeds
-	Plan    *planFields  `json:",omitzero"` // carries Rerun.Plan
-	Until   int64        `json:",omitzero"` // that of the sweep, in Unix milliseconds
-	Digests []uint32     `json:",omitzero"` // of the steps with which to compare a rerun
-	Memory  int64        `json:",omitzero"` // see [trial.Request]
+	Seeds   Seeds           `json:",omitzero"` // of which the worker runs those that it takes from the queue
+	Listed  []cause.Symptom `json:",omitzero"` // that the sweep has had before them
+	Place   uint64          `json:",omitzero"` // of the first of them
+	Rerun   *trial.Input    `json:",omitzero"` // nil for the first runs of Seeds
+	Plan    *planFields     `json:",omitzero"` // carries Rerun.Plan
+	Until   int64           `json:",omitzero"` // that of the sweep, in Unix milliseconds
+	Digests []uint32        `json:",omitzero"` // of the steps with which to compare a rerun
+	Memory  int64           `json:",omitzero"` // see [trial.Request]
 }
 
 // A Result is what a job returns.
@@ -64,7 +65,7 @@ type Result struct {
 	Difference Difference    `json:",omitzero"` // from Job.Digests
 }
 
-// A Question is a call of [trial.Hooks.Listed]. A worker answers it from its own seeds.
+// A Question is a call of [trial.Hooks.Listed]. A worker answers it from Job.Listed and its own seeds.
 type Question struct {
 	Symptom cause.Symptom
 	Listed  bool

@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/cause"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -152,35 +153,34 @@ func (l *leakCheck) judge() {
 		return
 	}
 	levels := l.settle(l.quiet.Suspects, budget)
-	l.presume(levels)
+	l.presume(l.suspects(levels))
 	if suspects := l.suspects(levels); len(suspects) > 0 {
 		l.checkGrowth(suspects, levels, budget)
 	}
 }
 
-// glance applies the proofs after a short wait, and reports whether the suspects deserve an experiment.
-// A pool has mostly filled by the middle of the workload.
+// glance applies the proofs after a short wait, and reports whether a suspect deserves an experiment. A pool has
+// mostly filled by the middle of the workload, and a leak in every call of an operation leaves more than it holds.
 func (l *leakCheck) glance() bool {
-	levels := l.settle(l.quiet.Suspects, cheapWait)
-	l.presume(levels)
-	grows := func(c leaks.Class) bool { return levels[c] > max(l.usual().Usual(c), l.halfway[c])+manyResources/2 }
-	return slices.ContainsFunc(l.suspects(levels), grows) || len(l.largeSuspects(levels)) > 0
-}
-
-// largeSuspects returns those with more members than a pool usually holds, as after a leak in every call of an operation.
-func (l *leakCheck) largeSuspects(levels leaks.Levels) []leaks.Class {
 	const callsPerLeak = 10
-	c := l.workloads[0]
-	many := max(manyResources, c.rounds()*c.load.Clients/callsPerLeak)
-	return slices.DeleteFunc(l.suspects(levels), func(class leaks.Class) bool { return levels[class] < l.usual().Usual(class)+many })
+	levels := l.settle(l.quiet.Suspects, cheapWait)
+	load := l.workloads[0]
+	many := max(manyResources, load.rounds()*load.load.Clients/callsPerLeak)
+	isHarmless := func(c leaks.Class) bool {
+		usual := l.usual().Usual(c)
+		return levels[c] <= max(usual, l.halfway[c])+manyResources/2 && levels[c] < usual+many
+	}
+	l.presume(slices.DeleteFunc(l.suspects(levels), isHarmless))
+	return len(slices.DeleteFunc(l.suspects(levels), isHarmless)) > 0
 }
 
-// presume reports the large suspects whose leak is known, or has failed an earlier seed. Repetitions would only confirm that.
-func (l *leakCheck) presume(levels leaks.Levels) {
+// presume reports without repetitions the suspects whose leak is known, has failed an earlier seed, or is what a
+// hurried rerun looks for.
+func (l *leakCheck) presume(suspects []leaks.Class) {
 	sched.Enter()
 	defer sched.Leave()
-	w, suspects := l.w, l.suspects(levels)
-	for _, c := range l.largeSuspects(levels) {
+	w := l.w
+	for _, c := range suspects {
 		now := l.census()
 		if len(now[c]) == 0 { // it was a part of another leak
 			continue
@@ -188,8 +188,10 @@ func (l *leakCheck) presume(levels leaks.Levels) {
 		members := now[now.Cause(leaks.Typical(now[c], nil), suspects).Class]
 		leak := leaks.Leak{Resource: leaks.Typical(members, nil), Count: len(members), Evidence: "it is presumed to keep growing", Presumed: true}
 		f := l.failureOf(leak)
+		isSought := w.request.Patience > 0 && w.request.Focus.Same(cause.Of(&f))
 		isListed := w.request.Listed != nil && w.request.Listed(&f)
-		if isListed || w.out.IsAccepted(f) {
+		w.out.Hurried = w.out.Hurried || isSought
+		if isSought || isListed || w.out.IsAccepted(f) {
 			l.report(leak)
 		}
 	}

@@ -99,8 +99,15 @@ func (s *Sorter) IsNew(c cause.Symptom) bool {
 	return !slices.ContainsFunc(s.Reports, func(r *report.Report) bool { return s.nameOf(r.Symptom()) == name })
 }
 
-// Lists reports whether a seed has failed with a symptom.
-func (s *Sorter) Lists(c cause.Symptom) bool { return s.groupOf(c).Seeds > 0 }
+// Listed returns the symptom of each group of failed seeds.
+func (s *Sorter) Listed() (list []cause.Symptom) {
+	for _, g := range s.groups {
+		if !g.Known {
+			list = append(list, g.symptom)
+		}
+	}
+	return list
+}
 
 // nameOf returns a value that is equal for the symptoms of one group. It may change when another seed fails.
 func (s *Sorter) nameOf(c cause.Symptom) cause.Symptom { return s.groupOf(c).symptom }

@@ -221,7 +221,7 @@ func (h *harness) replay(f *saved.Failure) {
 	h.t.Run(in.Subtest(), func(t *testing.T) {
 		if h.replayed && h.hasUsed(1) {
 			h.regressions.searches.cutShort = true
-			h.console.notice(notice.SeedsSkipped.With("the time was up before " + f.Path + " could run"))
+			h.console.notice(notice.SavedLost.With(f.Path+" has not run", "raise -dst.budget"))
 			t.SkipNow()
 		}
 		h.replayed = true

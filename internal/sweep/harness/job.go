@@ -124,18 +124,29 @@ func (dg *diagnoser) reportFailure(t *testing.T, r *run) {
 	rep := dg.reporter.newReport(r)
 	first := s.IsNew(rep.Symptom()) && len(s.Reports) < maxReports
 	diagnosesNow := r.file != nil || first && !dg.sweeping()
-	if first && !diagnosesNow {
-		dg.observe(r, rep)
-		dg.offerDiagnosis(r, rep)
-	}
-	if first {
+	if first && diagnosesNow {
 		dg.reporter.writeFiles(t, r, rep)
 		s.AddReport(rep)
+	} else if first {
+		dg.addReport(t, r, rep)
 	}
 	dg.console.announce(t, rep, first && !r.result.Announced)
 	if diagnosesNow {
 		dg.charged(planner.FirstOfMessage, func() { dg.explain(t, r, rep, dg.limitFor(r)) })
 	}
+}
+
+// addReport adds the report of a row, with the facts of its run.
+//
+//dst:ignore wallclock outside of worlds
+func (dg *diagnoser) addReport(t *testing.T, r *run, rep *report.Report) {
+	start := time.Now()
+	dg.observe(r, rep)
+	dg.offerDiagnosis(r, rep)
+	dg.reporter.writeFiles(t, r, rep)
+	dg.sweep.AddReport(rep)
+	dg.spent.Recording += time.Since(start)
+	dg.spent.Recorded += r.result.Took
 }
 
 // diagnoseSamples runs the jobs of the planner until it has no more.
@@ -198,11 +209,7 @@ func (dg *diagnoser) ensureReports() {
 		s.Current = report.Run{Seed: x.Seed}
 		s.Enter(sweep.Diagnosing)
 		if r := dg.runner.runAgain(inputOfSample(x)); r.out.Failed() {
-			rep := dg.reporter.newReport(r)
-			dg.observe(r, rep)
-			dg.offerDiagnosis(r, rep)
-			dg.reporter.writeFiles(dg.t, r, rep)
-			s.AddReport(rep)
+			dg.addReport(dg.t, r, dg.reporter.newReport(r))
 		}
 		s.Enter(sweep.Idle)
 	}

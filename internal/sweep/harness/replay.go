@@ -270,7 +270,7 @@ func (rg *regressions) search(total uint64, nth func(uint64) input, wanted func(
 		}
 	}
 	if ran < total {
-		return seed, found, fmt.Sprintf("A search ran out of time without its failure after %d of %s, which -dst.verify runs all", ran, text.Count(total, "seed"))
+		return seed, found, fmt.Sprintf("A search ran out of time without its failure after %d of %s, all of which -dst.verify runs unless it has a budget", ran, text.Count(total, "seed"))
 	}
 	return seed, found, fmt.Sprintf("A search of %s did not find its failure", text.Count(total, "seed"))
 }

@@ -32,9 +32,10 @@ type runner struct {
 	appeals appeal.Settler
 	opening *opening // or nil
 
-	serving  bool  // this process is a worker
-	memory   int64 // of the worker's current job, or 0
-	outgrown bool  // a run has needed more
+	serving  bool            // this process is a worker
+	listed   []cause.Symptom // as far as the worker knows
+	memory   int64           // of the worker's current job, or 0
+	outgrown bool            // a run has needed more
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -227,7 +228,7 @@ func (rn *runner) firstRun(t *testing.T, in input) *run {
 	if rn.mayPresume(in, req) {
 		req.Listed = func(f *event.Failure) bool {
 			symptom := cause.Of(f)
-			asked = append(asked, sweep.Question{Symptom: symptom, Listed: rn.sweep.Lists(symptom)})
+			asked = append(asked, sweep.Question{Symptom: symptom, Listed: rn.lists(symptom)})
 			return asked[len(asked)-1].Listed
 		}
 	}
@@ -274,6 +275,14 @@ func (rn *runner) firstRun(t *testing.T, in input) *run {
 	}
 	rn.noteOpening(r)
 	return r
+}
+
+// lists reports whether an earlier seed of the sweep has had a symptom.
+func (rn *runner) lists(c cause.Symptom) bool {
+	if rn.serving {
+		return slices.ContainsFunc(rn.listed, c.Same)
+	}
+	return slices.ContainsFunc(rn.sweep.Listed(), c.Same)
 }
 
 // mayPresume reports whether a run may rely on the earlier seeds of its sweep. One that is compared with another may not.

@@ -24,7 +24,7 @@ func (h *harness) nextSeed() {
 		h.cutOff = remote
 		return
 	}
-	differs := func(q sweep.Question) bool { return h.sweep.Lists(q.Symptom) != q.Listed }
+	differs := func(q sweep.Question) bool { return h.runner.lists(q.Symptom) != q.Listed }
 	if remote != nil && slices.ContainsFunc(remote.Asked, differs) { // or results would depend on the workers
 		remote = nil
 	}
@@ -33,7 +33,7 @@ func (h *harness) nextSeed() {
 		before := h.state.get()
 		h.t.Run(h.subtest(in.Run), func(t *testing.T) {
 			h.console.print(string(remote.Output))
-			t.Logf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
+			fmt.Fprintf(t.Output(), "%s\nrerun: %s\n", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
 			testbin.FailRecorded(t)
 		})
 		if !testing.Verbose() {
@@ -187,7 +187,9 @@ func (h *harness) noteRunaway(r *run) {
 
 // serve runs a job in a worker. Its share of memory must not decide a verdict.
 func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
-	h.runner.serving = true
+	if !h.runner.serving {
+		h.runner.serving, h.runner.listed = true, job.Listed
+	}
 	h.runner.memory = job.Memory
 	result, announcement = h.resultOf(job)
 	if h.runner.outgrown {
@@ -216,8 +218,11 @@ func (h *harness) resultOf(job sweep.Job) (result *sweep.Result, announcement st
 	h.console.printLine(h.t, r)
 	if r.result.Run.Verdict == report.Failed {
 		r.result.LogTail = logTail(r.out)
-		samples := r.result.Run.Samples(r.result.Faults, 0)
-		h.sweep.AddSamples(slices.DeleteFunc(samples, func(x *report.Sample) bool { return h.sweep.Lists(x.Symptom) }))
+		for _, f := range r.out.Failures {
+			if f.Kind == event.Leak && !h.runner.lists(cause.Of(&f)) {
+				h.runner.listed = append(h.runner.listed, cause.Of(&f))
+			}
+		}
 	}
 	// The results that a race build has ahead of the sweep are dropped when its share ends.
 	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil && h.set.Race == 0 {

@@ -7,6 +7,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // verifyingSearches is how many runs -dst.verify makes at the points of a scenario.
@@ -23,7 +24,7 @@ func (rg *regressions) announceCost(r *run) {
 	var more uint64 // if their saved runs no longer apply
 	for _, f := range rg.saved {
 		if f.Scenario != nil {
-			least += verifyingSearches
+			least += verifyingSearches + uint64(variations(r.out)) //nolint:gosec // it is positive
 		}
 		more += f.SearchSeeds()
 	}
@@ -31,7 +32,12 @@ func (rg *regressions) announceCost(r *run) {
 		return max(time.Duration(float64(runs)*float64(each)).Round(time.Second), time.Second)
 	}
 	const format = "the verification takes about %v of CPU time (%d runs), and up to %v if a saved run no longer applies"
-	rg.console.show(fmt.Sprintf(format, cost(least), least, cost(least+more)))
+	message := fmt.Sprintf(format, cost(least), least, cost(least+more))
+	if testbin.OutputShown() || testbin.Relay() == nil {
+		rg.console.show(message)
+	} else { // which would wait for the end of the package
+		fmt.Fprintf(testbin.Relay(), "dst: %s %s: %s\n", testbin.Package(), rg.test.Name, message)
+	}
 }
 
 // concludeVerification says what -dst.verify has shown, if no run has failed.

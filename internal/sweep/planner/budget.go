@@ -21,10 +21,10 @@ const (
 	optionalCPU = 6 * time.Second
 
 	// A diagnosis has about usualRuns reruns, and makes fixedRuns of them even without time. It also
-	// runs the seed in full, and records its minimized run, which takes a few times as long.
+	// runs the seed in full, and records its minimized run, both fullRuns times.
 	usualRuns = 50
 	fixedRuns = 4
-	fullRuns  = 4
+	fullRuns  = 2
 
 	hardFactor = 8   // how much longer a hard diagnosis takes
 	fruitless  = 150 // reruns without a gain, after which the search of a slow run gives up
@@ -59,6 +59,8 @@ type Spent struct {
 	Real      time.Duration // of the diagnoses
 	Diagnosis time.Duration // their CPU time
 	Optional  time.Duration // the part of it for the reason Confirm
+
+	Recording, Recorded time.Duration // the real times of the rows' recordings and pages, and of their plain runs
 }
 
 // favorsSeeds reports whether further seeds would use the CPU time that diagnoses leave. Those then have a share,
@@ -71,14 +73,15 @@ func (b Budget) meanSeed() time.Duration {
 
 // A Price holds the CPU times that the runs of a diagnosis are expected to take.
 type Price struct {
-	Full, Rerun time.Duration
+	Full, Rerun time.Duration // Full includes a recording
 	runaway     bool
 }
 
 // PriceOf returns the price for a run that has taken some time. What makes a seed far slower than the
 // others is mostly a wait or a runaway, which reruns cut short.
 func (b Budget) PriceOf(s cause.Symptom, took time.Duration) Price {
-	p := Price{Full: took, Rerun: min(took, 2*b.meanSeed()), runaway: s.Kind == event.Runaway}
+	slowdown := float64(b.Recording+1) / float64(b.Recorded+1)
+	p := Price{Full: took + time.Duration(slowdown*float64(took)), Rerun: min(took, 2*b.meanSeed()), runaway: s.Kind == event.Runaway}
 	if s.IsSpin() { // the mean may be that of other spins
 		p.Rerun = min(p.Rerun, 2*diagnose.SpinLimit)
 	}

@@ -77,7 +77,7 @@ func TestNextSeed(t *testing.T) {
 }
 
 func TestLimitOfJob(t *testing.T) {
-	const fixed = (fullRuns + fixedRuns) * time.Second
+	const fixed = (2*fullRuns + fixedRuns) * time.Second
 	one := []triage.Subject{subject("lost", 5)}
 	two := append(slices.Clone(one), subject("stale", 6))
 	off := budget(0)
@@ -105,9 +105,9 @@ func TestLimitOfJob(t *testing.T) {
 }
 
 func TestSeedsComeFirst(t *testing.T) {
-	const fixed = (fullRuns + fixedRuns) * time.Second
+	const fixed = (2*fullRuns + fixedRuns) * time.Second
 	const fifth, rest = 2*time.Minute - fixed, 9*time.Minute - fixed
-	const usual = (usualRuns + fullRuns) * time.Second
+	const usual = (usualRuns + 2*fullRuns) * time.Second
 	type rows = []triage.Subject
 	lost := subject("lost", 5, 6, 7, 8, 9)
 	panicked := subject("panic", 1, 2, 3, 4, 5)

@@ -248,7 +248,7 @@ func TestVerificationObeysItsBudget(t *testing.T) {
 	p := newProject(t, "panics after crash")
 	p.run().Has(t, "saved seed")
 	const claim = "no saved failure recurred"
-	p.run("FIXED=1", "-dst.verify").Passes(t).Says(t, "the verification takes about ", "(399 runs)", claim)
+	p.run("FIXED=1", "-dst.verify").Passes(t).Says(t, "the verification takes about ", "(447 runs)", claim)
 	r := p.run("FIXED=1", "-dst.verify", "-dst.budget=1ns").Passes(t).HasNot(t, claim)
 	r.Says(t, "stopped after 0 runs in search of the saved failures, and 0 of 299 fresh seeds")
 	if n := strings.Count(r.Out, "run of "); n != 1 {
