@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -86,7 +87,8 @@ func (s *Search) Allowance() time.Duration {
 func (s *Search) shortenLoad() {
 	const margin = time.Second
 	operations := Of(sched.ChooseOperation, s.made)
-	if len(operations) == 0 {
+	isPresumed := s.opts.Target.Kind == event.Leak && s.opts.Target.Hurried // a short load would take far more repetitions
+	if len(operations) == 0 || isPresumed {
 		return
 	}
 	first := operations[0].At
