@@ -14,14 +14,14 @@ func collectPatches(release string) []Patch {
 			{In: "func GC()", Find: "\tn := work.cycles.Load()\n", Replace: "\tif dstCollected() {\n\t\treturn\n\t}\n$0"},
 		}},
 		{File: "runtime/mfinal.go", Edits: []Edit{
-			{In: "func SetFinalizer(", Find: "func SetFinalizer(obj any, finalizer any) {\n", Replace: "$0\tif dstNoFinalizers() {\n\t\treturn\n\t}\n"},
+			{In: "func SetFinalizer(", Find: "func SetFinalizer(obj any, finalizer any) {\n", Replace: "$0\tif dstNoFinalizers(sys.GetCallerPC()) {\n\t\treturn\n\t}\n"},
 			{In: "func SetFinalizer(", Find: "\t\t// switch to system stack and remove finalizer\n",
 				Replace: "\t\tif dst_inProcess() {\n\t\t\tdstRemoveFinalizer(e.data)\n\t\t\treturn\n\t\t}\n$0"},
 			{In: "func SetFinalizer(", Find: "\t// make sure we have a finalizer goroutine\n",
 				Replace: inProcess("dstSetFinalizer(e.data, (*funcval)(f.data), nret, fint, ot)", "return") + "$0"},
 		}},
 		{File: "runtime/mcleanup.go", Edits: []Edit{
-			{In: "func AddCleanup[", Find: "func AddCleanup[T, S any](ptr *T, cleanup func(S), arg S) Cleanup {\n", Replace: "$0\tif dstNoFinalizers() {\n\t\treturn Cleanup{}\n\t}\n"},
+			{In: "func AddCleanup[", Find: "func AddCleanup[T, S any](ptr *T, cleanup func(S), arg S) Cleanup {\n", Replace: "$0\tif dstNoFinalizers(sys.GetCallerPC()) {\n\t\treturn Cleanup{}\n\t}\n"},
 			{In: "func (c Cleanup) Stop()", Find: "\tif found == nil {\n", Replace: "\tdstStopped(found)\n$0"},
 			{In: "func (q *cleanupQueue) blockUntilEmpty(", Find: "\tstart := nanotime()\n", Replace: inProcess("return dstBlockUntilRun(timeout)") + "$0"},
 		}},
