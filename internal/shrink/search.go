@@ -153,8 +153,8 @@ func (s *Search) HasTime() bool {
 	if l.Fruitless > 0 && s.opts.Slow && !s.settled {
 		spent = s.effort.fruitless >= float64(l.Fruitless)
 	}
-	needsSaving := !s.lasts && s.cpu < l.Saving
-	if late || spent || s.isOverdrawn() && !needsSaving {
+	overdrawn := s.isOverdrawn() && (s.lasts || s.cpu >= l.Saving)
+	if late || spent || overdrawn {
 		s.expired = true
 		return false
 	}

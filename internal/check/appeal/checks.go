@@ -64,7 +64,8 @@ func stopOrder(h *hearing) *trial.Input {
 // each lock, which may show that they only wait for another leak. Ordinary runs have neither.
 func finalizers(h *hearing) *trial.Input {
 	terms := h.in.Terms
-	if !h.run.failed || terms.Finalizers || h.run.failures[0].Kind != event.Leak || !h.run.Checks.DoubtfulLeak {
+	failsByLeak := h.run.failed && h.run.failures[0].Kind == event.Leak
+	if !failsByLeak || !h.run.Checks.DoubtfulLeak || terms.Finalizers {
 		return nil
 	}
 	terms.Finalizers = true

@@ -252,7 +252,8 @@ func (rg *regressions) search(total uint64, nth func(uint64) input, wanted func(
 		key := searchRun{in.Seed, rg.request(in).Mode}
 		failure, known := rg.searches.failures[key]
 		if !known {
-			if rg.searches.took > searchTime && !rg.set.Verify || !rg.hasTime() {
+			isSpent := rg.searches.took > searchTime && !rg.set.Verify
+			if isSpent || !rg.hasTime() {
 				break
 			}
 			start := time.Now()

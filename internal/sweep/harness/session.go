@@ -102,7 +102,8 @@ func (se *session) hasUsed(share float64) bool {
 // isLate is like hasUsed, and also applies to -dst.time.
 func (se *session) isLate(share float64) bool {
 	left := time.Until(se.sweep.Until) //dst:ignore wallclock outside of worlds
-	return se.hasUsed(share) || !se.sweep.Until.IsZero() && float64(left) < (1-share)*float64(se.set.Time)
+	isPastTime := !se.sweep.Until.IsZero() && float64(left) < (1-share)*float64(se.set.Time)
+	return isPastTime || se.hasUsed(share)
 }
 
 // affords reports whether -dst.budget and go test's -timeout allow a further run that takes some time.

@@ -134,7 +134,7 @@ func (b Budget) limit(t Task, p Price, others time.Duration) diagnose.Budget {
 			limit.Saving = max(limit.CPU, min(share(whole), own))
 		}
 		if t.Explained || limit.CPU == 0 {
-			limit.CPU = 1
+			limit.CPU = 1 // none, since 0 is no limit
 		}
 		hasCPU = limit.Saving > 0
 	case b.CPU > 0:
