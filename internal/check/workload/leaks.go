@@ -40,7 +40,7 @@ type leakCheck struct {
 	quiet  leaks.Baseline // after the warm-up
 	filled leaks.Baseline // also after the first concurrent rounds, which fill the pools
 
-	halfway leaks.Levels // in the middle of the workload of a large run, or nil
+	halfway *leaks.Baseline // in the middle of the workload of a large run, or nil
 
 	found  []leaks.Origin // that need no further verdict
 	failed bool           // with a leak that is not known
@@ -92,7 +92,8 @@ func (c *Clients) notePools(round int) {
 	}
 	isSecondHalf := time.Duration(round)*c.load.Interval > c.load.Until/2
 	if isSecondHalf && c.load.Checks&NoLeaks != 0 && w.leaks.halfway == nil && w.sw.Steps() > smallRun/2 {
-		w.leaks.halfway = w.leaks.census().Levels()
+		w.leaks.halfway = new(leaks.Baseline)
+		w.leaks.halfway.Add(w.leaks.census().Levels())
 	}
 }
 
@@ -159,16 +160,17 @@ func (l *leakCheck) judge() {
 	}
 }
 
-// glance applies the proofs after a short wait, and reports whether a suspect deserves an experiment. A pool has
-// mostly filled by the middle of the workload, and a leak in every call of an operation leaves more than it holds.
+// glance applies the proofs after a short wait, and reports whether a suspect deserves an experiment. A leak grows
+// in both halves of the workload, and one in every call of an operation leaves more than a pool usually holds.
 func (l *leakCheck) glance() bool {
 	const callsPerLeak = 10
 	levels := l.settle(l.quiet.Suspects, cheapWait)
 	load := l.workloads[0]
 	many := max(manyResources, load.rounds()*load.load.Clients/callsPerLeak)
 	isHarmless := func(c leaks.Class) bool {
-		usual := l.usual().Usual(c)
-		return levels[c] <= max(usual, l.halfway[c])+manyResources/2 && levels[c] < usual+many
+		usual, halfway := l.usual().Usual(c), cmp.Or(l.halfway, l.usual()).Usual(c)
+		isSteady := min(halfway-usual, levels[c]-halfway) >= manyResources/2
+		return !isSteady && levels[c] < usual+many
 	}
 	l.presume(slices.DeleteFunc(l.suspects(levels), isHarmless))
 	return len(slices.DeleteFunc(l.suspects(levels), isHarmless)) > 0
