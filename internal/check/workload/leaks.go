@@ -193,7 +193,8 @@ func (l *leakCheck) presume(suspects []leaks.Class) {
 		isSought := w.request.Patience > 0 && w.request.Focus.Same(cause.Of(&f))
 		isListed := w.request.Listed != nil && w.request.Listed(&f)
 		w.out.Hurried = w.out.Hurried || isSought
-		if isSought || isListed || w.out.IsAccepted(f) {
+		isKnown := w.out.IsAccepted(f) && !l.canRestart(c) // or else no seed would make that restart, which may fail
+		if isSought || isListed || isKnown {
 			l.report(leak)
 		}
 	}
