@@ -60,7 +60,7 @@ func keepFiles(w *dst.World, limit int) *dst.Clients {
 		kept = append(kept, f)
 		return err
 	}
-	return w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.NoLeaks}, dst.Op{Name: "open", Do: open})
+	return w.Host("app").Clients(dst.Workload{Clients: 1, Patience: 10 * time.Second, Checks: dst.NoLeaks}, dst.Op{Name: "open", Do: open})
 }
 
 // largeRun is a test of keepFiles beside a host with frequent heartbeats.
