@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
@@ -48,18 +47,4 @@ func TestMildFaultsGoFirstUntilTheyAreMissed(t *testing.T) {
 	if got := m.draw(unlikely, m.plan).omitted; !slices.Equal(got, m.faultsAt([]int{2, 4, 6})) {
 		t.Errorf("after misses without the first datagram, an attempt omits %v", got)
 	}
-}
-
-// A counter is a fake that counts the passing runs of each input.
-type counter struct {
-	*fake
-	passed map[uint64]int
-}
-
-func (c *counter) RunAll(list []trial.Input) []trial.Summary {
-	results := c.fake.RunAll(list)
-	if results[0].Passed {
-		c.passed[list[0].Key()]++
-	}
-	return results
 }

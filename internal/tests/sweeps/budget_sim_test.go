@@ -42,8 +42,8 @@ func panicsAfterCrash(w *dst.World) {
 	withFaults(w, func() error {
 		_, err := os.Stat("/lock")
 		if err == nil && !isFixed {
-			var owners map[string]bool
-			owners["store"] = true
+			var owners []string
+			return errors.New("locked by " + owners[len(owners)-1])
 		}
 		return errors.Join(os.WriteFile("/lock", nil, 0o600), idle())
 	}, dst.Crashes)
