@@ -55,7 +55,8 @@ func (p *Process) Report(who Subject, c Circumstances) {
 	r.Logged = who.Logged
 
 	// A fault-free run has no stop by Chaos or by the test, and starts a server only once.
-	needsFault := c.BadDisk || c.FailedStop || c.Starting && p.service.server
+	failsToRestart := c.Starting && p.service.server
+	needsFault := c.BadDisk || c.FailedStop || failsToRestart
 	r.needsControl = p.Verdict.Seed == Excused && !needsFault && c.Policy == OnFailure
 	s.reports = append(s.reports, r)
 }

@@ -31,7 +31,10 @@ func (w *Checker) isSmall() bool {
 	return w.loaded <= smallRun
 }
 
-// Nothing in a run foretells whether a host will stop well, or fail under load. So large runs sample that.
+// needsReason reports whether the run leaves out what only a weak suspicion calls for.
+func (w *Checker) needsReason() bool { return !w.isSmall() && !w.isThorough() }
+
+// Nothing in a run predicts whether a host will stop well, or fail under load. So large runs sample that.
 const (
 	sampled = 5 // one seed in so many, which is one of the default seeds
 

@@ -85,13 +85,17 @@ func (c *Clients) notePools(round int) {
 	sched.Enter()
 	defer sched.Leave()
 	w := c.w
+	if c.load.Checks&NoLeaks == 0 {
+		return
+	}
 	due := round > c.noted && slices.Contains([]int{1, 2, 4}, round)
-	if due && c.load.Checks&NoLeaks != 0 && !w.faulted() && c.inFlight == 0 {
+	if due && !w.faulted() && c.inFlight == 0 {
 		c.noted = round
 		w.leaks.filled.Add(w.leaks.census().Levels())
 	}
 	isSecondHalf := time.Duration(round)*c.load.Interval > c.load.Until/2
-	if isSecondHalf && c.load.Checks&NoLeaks != 0 && w.leaks.halfway == nil && w.sw.Steps() > smallRun/2 {
+	mayBeLarge := w.sw.Steps() > smallRun/2
+	if isSecondHalf && mayBeLarge && w.leaks.halfway == nil {
 		w.leaks.halfway = new(leaks.Baseline)
 		w.leaks.halfway.Add(w.leaks.census().Levels())
 	}
@@ -150,7 +154,7 @@ func (l *leakCheck) check() {
 func (l *leakCheck) judge() {
 	// Waiting is not free if the hosts have background work, and a pool may never shrink.
 	budget := l.w.sw.Steps() / 4
-	if !l.w.isSmall() && !l.w.isThorough() && !l.glance() {
+	if l.w.needsReason() && !l.glance() {
 		return
 	}
 	levels := l.settle(l.quiet.Suspects, budget)
@@ -181,9 +185,11 @@ func (l *leakCheck) glance() bool {
 func (l *leakCheck) presume(suspects []leaks.Class) {
 	sched.Enter()
 	defer sched.Leave()
-	w := l.w
+	if len(suspects) == 0 {
+		return
+	}
+	w, now := l.w, l.census()
 	for _, c := range suspects {
-		now := l.census()
 		if len(now[c]) == 0 { // it was a part of another leak
 			continue
 		}
@@ -196,6 +202,7 @@ func (l *leakCheck) presume(suspects []leaks.Class) {
 		isKnown := w.out.IsAccepted(f) && !l.canRestart(c) // or else no seed would make that restart, which may fail
 		if isSought || isListed || isKnown {
 			l.report(leak)
+			now = l.census()
 		}
 	}
 }

@@ -126,7 +126,7 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		lasting = slices.DeleteFunc(lasting, known)
 		// It would take long batches to meet such an error again, and it is usually one by design.
 		recursRarely := !first && slices.ContainsFunc(lasting, recovery.Symptom.Rare)
-		if recursRarely && !w.isControlLoad() && !w.isSmall() && !w.isThorough() {
+		if recursRarely && !w.isControlLoad() && w.needsReason() {
 			lasting = slices.DeleteFunc(lasting, recovery.Symptom.Rare)
 		}
 		for _, s := range lasting {

@@ -58,7 +58,8 @@ func (dg *diagnoser) explain(t *testing.T, r *run, rep *report.Report, budget di
 // observe adds the facts of a run to its report, which takes one more run.
 func (dg *diagnoser) observe(r *run, rep *report.Report) {
 	isUnread := dg.opts.Tool != nil && dg.set.Shrink == 0 && dg.set.Verbose < 1 // a hunt takes only the verdict
-	if isUnread || r.out.RanAway() || !r.out.Repeats() || !dg.affords(r.took) {
+	isRepeatable := !r.out.RanAway() && r.out.Repeats()
+	if isUnread || !isRepeatable || !dg.affords(r.took) {
 		return
 	}
 	dg.sweep.Enter(sweep.Diagnosing)

@@ -288,7 +288,8 @@ func (rn *runner) lists(c cause.Symptom) bool {
 // mayPresume reports whether a run may rely on the earlier seeds of its sweep. One that is compared with another may not.
 func (rn *runner) mayPresume(in input, req trial.Request) bool {
 	isPlainSeed := in.file == nil && !in.again && !rn.fuzzing
-	return isPlainSeed && rn.opts.Tool == nil && !req.Trace && !req.Events
+	isCompared := req.Trace || req.Events
+	return isPlainSeed && !isCompared && rn.opts.Tool == nil
 }
 
 // runAgain repeats the first run of an input, and discards what the body logs.

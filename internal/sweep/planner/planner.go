@@ -63,7 +63,8 @@ func AreDue(subjects func() []triage.Subject, b Budget) bool {
 	}
 	// Meanwhile, a slow failure may recur in a cheaper seed.
 	isCheap := b.priceOf(job.Sample).Expected() < optionalCPU
-	return ok && job.Reason == FirstOfMessage && (isCheap || b.RoundTime > longSweep)
+	isReady := isCheap || b.RoundTime > longSweep
+	return ok && job.Reason == FirstOfMessage && isReady
 }
 
 // tasks returns the next task of each row that is worth its cost, the most urgent first.
@@ -75,7 +76,8 @@ func (b Budget) tasks(rows []triage.Subject) (list []Task) {
 	for _, row := range rows {
 		t, ok := candidate(row)
 		tooCostly := t.Reason == Confirm && b.priceOf(t.Sample).Expected() > spare
-		needless := b.favorsSeeds() && t.Explained && !t.First && t.Reason != Retry
+		lacksFile := t.First || t.Reason == Retry
+		needless := b.favorsSeeds() && t.Explained && !lacksFile
 		if ok && !tooCostly && !needless {
 			list = append(list, t)
 		}
