@@ -53,6 +53,12 @@ type draws struct {
 
 func (c draws) about(n *Inode) { c.On(sched.ChoosePower, n, c.nth) }
 
+// worst makes the choices that lose most.
+type worst struct{}
+
+func (worst) N(n int) int  { return n - 1 }
+func (worst) about(*Inode) {}
+
 // SyncAll makes everything durable, as sync(2) does.
 func (d *Disk) SyncAll() {
 	for _, n := range slices.Clone(d.dirtyFiles()) {
@@ -75,11 +81,15 @@ func (d *Disk) PowerOff() {
 }
 
 // PowerLoss decides what is left of everything that was not synced: draws from s, within what the
-// model allows. Nothing is drawn if there is no choice.
+// model allows. Nothing is drawn if there is no choice. If s is nil, the disk loses all that it may.
 //
 // Processes must be gone: what they had open is not valid any more.
 func (d *Disk) PowerLoss(s *sched.Stream) {
 	d.losses++
+	if s == nil {
+		d.lose(worst{})
+		return
+	}
 	d.lose(draws{s, d.losses})
 }
 

@@ -17,6 +17,7 @@ type FailureKind string
 // The kinds of failures.
 const (
 	FailedCheck FailureKind = "check"      // Failf, Always, a probe, t.Error
+	WrongAnswer FailureKind = "answer"     // of a call of package selfspec
 	TimedOut    FailureKind = "timeout"    // Eventually, Within, a ready-made check
 	Panic       FailureKind = "panic"      // or a fatal error of the runtime
 	EarlyExit   FailureKind = "exit"       // a process ended with an error, or before its work
@@ -56,6 +57,9 @@ type Failure struct {
 
 	// Loop holds the busy lines of a livelock. It is chance which of them is its Place.
 	Loop []Frame `json:"-"`
+
+	// Disturbance is what has led to a wrong answer, such as "race".
+	Disturbance string `json:"-"`
 
 	// Presumed reports that a check has left out its experiment, since other runs have had the failure.
 	Presumed bool `json:"presumed,omitempty"`

@@ -118,7 +118,7 @@ func (r *Report) Account() *Account {
 func (r *Report) ExplainsItself() bool {
 	kind := r.Failures[0].Kind
 	hasCause := r.Account().Best() != "" && r.Account().Facts[0].Subject != ValueWay
-	return kind == event.Panic || kind == event.Leak || hasCause
+	return kind == event.Panic || kind == event.Leak || kind == event.WrongAnswer || hasCause
 }
 
 // Gist returns the best fact about the failure, and the cause that reruns have found. Either may be missing.

@@ -233,7 +233,7 @@ func (r *Report) titled(message string, timed bool) string {
 // detail returns the start of the first failure's stack or other details.
 func (r *Report) detail() string {
 	switch f := r.Described()[0]; {
-	case f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError, f.Kind == event.Race && f.Name != "":
+	case f.Kind == event.WrongAnswer, f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError, f.Kind == event.Race && f.Name != "":
 		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck || f.Kind == event.TimedOut || f.Kind == event.Leak):
 		return stackLines(f)

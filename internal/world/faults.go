@@ -28,6 +28,8 @@ type faults struct {
 	paste     paste
 	injector  injector
 	avoided   point.Needs // see Avoid
+
+	watcher func(*track.Visit, *point.Verdict) // of a [Lab], or nil
 }
 
 // newChaos installs an engine that is ready to run.
@@ -77,10 +79,13 @@ func (fs *faults) trackPoints(wanted point.Op) *track.Tracker {
 	return fs.points
 }
 
-// visited passes a visit to a hunt, to the test's scenarios, and then to Chaos.
+// visited passes a visit to a hunt, to a lab, to the test's scenarios, and then to Chaos.
 func (fs *faults) visited(v *track.Visit, verdict *point.Verdict) {
 	if fs.w.request.Visited != nil {
 		fs.w.request.Visited(v, verdict)
+	}
+	if fs.watcher != nil {
+		fs.watcher(v, verdict)
 	}
 	fs.scenarios.Visit(v, verdict)
 	if fs.chaos.Running() {

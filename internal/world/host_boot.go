@@ -146,13 +146,16 @@ func (h *Host) kill(e life.Ending) {
 
 func (h *Host) crash() { h.kill(life.Ending{Cause: life.Crashed, Text: "crashed"}) }
 
-func (h *Host) losePower() {
+func (h *Host) losePower() { h.losePowerBy(h.w.sw.Stream("disk")) }
+
+// losePowerBy is passed the stream for [simfs.Disk.PowerLoss].
+func (h *Host) losePowerBy(s *sched.Stream) {
 	if h.w.request.Change.KeepPower {
 		h.crash()
 		return
 	}
 	h.end(life.Ending{Cause: life.PowerLost, Text: "lost power"})
-	h.m.PowerLoss(h.w.sw.Stream("disk"))
+	h.m.PowerLoss(s)
 	log := h.w.Witnessed()
 	log.PowerLosses = append(log.PowerLosses, witness.Crash{Host: h.name, At: h.w.sw.Elapsed()})
 }

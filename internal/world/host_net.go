@@ -42,7 +42,7 @@ func (h *Host) awaitPort(protocol string, port uint16) {
 		case open:
 			return
 		case down && !restarting || waited >= listenTimeout:
-			h.w.status.fatal(h.notListening(protocol, port))
+			h.w.status.fatal(h.notListening(fmt.Sprint(protocol, " port ", port)))
 		}
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 		waited += pause
@@ -71,11 +71,11 @@ func (h *Host) listensOn(protocol string, port uint16) bool {
 }
 
 // notListening returns the failure of a wait for a port.
-func (h *Host) notListening(protocol string, port uint16) event.Failure {
+func (h *Host) notListening(port string) event.Failure {
 	sched.Enter()
 	defer sched.Leave()
 	f := event.Failure{Kind: event.TimedOut, Host: h.name, Place: event.Innermost(event.Callers())}
-	f.Message = fmt.Sprintf("%v: host %s is not listening on %s port %d", f.Place, h.name, protocol, port)
+	f.Message = fmt.Sprintf("%v: host %s is not listening on %s", f.Place, h.name, port)
 	if h.m.Process() == nil {
 		h.current.Examined()
 		f.Kind = event.EarlyExit

@@ -49,6 +49,7 @@ type World struct {
 	waits     waits
 	helpers   helpers
 	generated *calls.Run       // nil without a workload of package autocall
+	doing     func() string    // of a [Lab], or nil
 	recorder  *record.Recorder // nil unless events were requested
 
 	// These parts judge the run.
@@ -179,6 +180,7 @@ func (w *World) conclude(err error) {
 	w.programs.noteExecutables()
 	w.programs.noteCgo(err)
 	w.status.noteLostLock()
+	w.noteLab()
 	w.status.noteUnpriced()
 	if w.recorder != nil {
 		w.recorder.Finish()

@@ -1,0 +1,206 @@
+package selfcheck
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/world"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simfs"
+)
+
+// All of these are virtual times.
+const (
+	timeout  = 15 * time.Second // of a call
+	bootTime = time.Minute      // in which a host has to listen
+	warmUp   = 3 * time.Second  // from then to the first call; a single node of Raft needs it for its election
+)
+
+// A Lab runs a service in one world. Its methods are called from the test's body, in kernel context.
+type Lab struct {
+	Service
+	world  world.Lab
+	points *track.Tracker
+	waiter sched.Waiter
+
+	hosts []chaos.Host // all that have a main, and last the service
+	disks []*simfs.Snapshot
+
+	watch    func(*track.Visit, *point.Verdict) // gets the visits of fault points, or is nil
+	doing    func() string                      // describes the current run, or is nil
+	masks    map[string]*mask                   // by the name of a call
+	asked    map[string]bool                    // the calls whose answers others use
+	reported []Origin
+}
+
+// NewLab lets the hosts start, and saves their disks. Later boots then need not create keys or tables.
+func NewLab(s Service) *Lab {
+	l := &Lab{Service: s, masks: map[string]*mask{}, asked: map[string]bool{}}
+	l.world = world.NewLab(s.Host, l.Doing)
+	l.points = l.world.Watch(l.visited)
+	isLeftAlone := func(h chaos.Host) bool { return !h.HasMain() || h == l.world.Service }
+	l.hosts = append(slices.DeleteFunc(l.world.Hosts(), isLeftAlone), l.world.Service)
+	l.start(l.hosts...)
+	for _, h := range slices.Backward(l.hosts) {
+		l.stop(h)
+	}
+	for _, h := range l.hosts {
+		l.disks = append(l.disks, h.Disk().Snapshot())
+	}
+	return l
+}
+
+// Doing describes the calls and the disturbance of the current run. After a failure other than a wrong
+// answer there is no further run, so that is the one that has failed.
+func (l *Lab) Doing() string {
+	if l.doing == nil {
+		return ""
+	}
+	return l.doing()
+}
+
+// isOver reports whether the seed has such a failure.
+func (l *Lab) isOver() bool { return l.world.HasOtherFailure() }
+
+func (l *Lab) visited(v *track.Visit, verdict *point.Verdict) {
+	if l.watch != nil && v.Err == 0 && !v.After {
+		l.watch(v, verdict)
+	}
+}
+
+// reset begins a run: all hosts boot from their saved disks.
+func (l *Lab) reset(doing func() string) {
+	if l.isOver() {
+		return
+	}
+	l.doing = doing
+	l.world.Logf("new run: %s", doing())
+	for i, h := range slices.Backward(l.hosts) {
+		l.world.Halt(h)
+		h.Disk().Restore(l.disks[i])
+	}
+	l.start(l.hosts...)
+}
+
+// start boots those of some hosts that are down, and waits for each in turn.
+func (l *Lab) start(hosts ...chaos.Host) {
+	for _, h := range hosts {
+		if !h.Running() && !l.isOver() {
+			h.Boot()
+		}
+		if !l.poll(func() bool { return !l.world.IsStarting(h) || l.isOver() }, bootTime) {
+			server.Blocking(func() { l.world.FailToStart(h) })
+		}
+	}
+	l.sleep(warmUp)
+}
+
+// stop stops a host gracefully.
+func (l *Lab) stop(h chaos.Host) {
+	if h.Running() {
+		h.Terminate()
+	}
+	l.poll(func() bool { return !h.Running() }, world.LongestWait) // it is killed after its grace period
+}
+
+func (l *Lab) now() time.Duration { return l.world.Sched.Elapsed() }
+
+// await reports whether a condition holds within some time. Whatever makes it true calls wake.
+func (l *Lab) await(holds func() bool, limit time.Duration) bool {
+	deadline := l.now() + limit
+	l.world.Sched.After(max(limit, 0), l.waiter.Wake)
+	for !holds() && l.now() < deadline {
+		server.Blocking(func() { l.waiter.Wait("the next step of selfspec") })
+	}
+	return holds()
+}
+
+func (l *Lab) wake() { l.world.Sched.After(0, l.waiter.Wake) }
+
+func (l *Lab) sleep(d time.Duration) { l.await(l.isOver, d) }
+
+// poll is like await, for a condition that wakes nothing.
+func (l *Lab) poll(holds func() bool, limit time.Duration) bool {
+	deadline := l.now() + limit
+	for interval := time.Millisecond; !holds() && l.now() < deadline; interval = min(2*interval, time.Second) {
+		l.await(holds, interval)
+	}
+	return holds()
+}
+
+// An outcome is a call that has begun.
+type outcome struct {
+	Result
+	call       *Call
+	start, end time.Duration
+	hasEnded   bool
+	wasSkipped bool // for lack of an earlier answer
+
+	text        string // see [Lab.text]
+	maskVersion int    // of that text
+}
+
+func (o *outcome) ended() bool    { return o.hasEnded }
+func (o *outcome) failed() bool   { return o.Error != "" }
+func (o *outcome) timedOut() bool { return o.end-o.start >= timeout }
+
+// begin starts a call that may use the answers of some others.
+func (l *Lab) begin(c *Call, id int, visible []*outcome) *outcome {
+	o := &outcome{call: c, start: l.now()}
+	if l.isOver() {
+		l.end(o, failure("not made"))
+		return o
+	}
+	l.Go(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), timeout) //dst:ignore wallclock virtual: it runs in a world
+		defer cancel()
+		turn := &Turn{Context: ctx, ID: id, lab: l, visible: visible}
+		var result *Result
+		defer server.Atomically(func() {
+			if result == nil {
+				o.wasSkipped = true
+				result = new(failure(fmt.Sprintf("not made for lack of an answer of %q", turn.lacks)))
+			}
+			l.end(o, *result)
+		})
+		result = new(c.Do(turn))
+	})
+	return o
+}
+
+func (l *Lab) end(o *outcome, r Result) {
+	if o.hasEnded {
+		return
+	}
+	o.Result, o.end, o.hasEnded = r, l.now(), true
+	l.world.Work.Operations++
+	if !o.failed() {
+		l.world.Work.Succeeded++
+	}
+	l.wake()
+}
+
+// finish waits for the end of a call, and gives up on one that ignores its context.
+func (l *Lab) finish(o *outcome) *outcome {
+	if !l.await(o.ended, o.start+timeout+time.Second-l.now()) {
+		l.end(o, failure(fmt.Sprint("no answer within ", timeout)))
+	}
+	return o
+}
+
+// hash returns a number that follows from the seed and some names alone.
+func (l *Lab) hash(names ...string) uint64 {
+	return sched.NewStream(l.world.Sched.Seed(), names...).Uint64()
+}
+
+// keeps makes a decision to do something, which minimization may reverse. A saved failure names the
+// decisions that it needs, so a subject must survive edits of the test and of the service.
+func (l *Lab) keeps(subject string, nth uint64) bool {
+	return l.world.Sched.Stream("operation").On(sched.ChooseOperation, sched.Thing(subject), nth).Uint64() != 0
+}

@@ -1,0 +1,133 @@
+package selfcheck
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/sched"
+)
+
+// maxVisits is how many visits with one key are spots. One line can hold a check and the act that follows it.
+const maxVisits = 2
+
+// A key identifies a fault point in all runs of a plan. It lacks the names of files, which may be random.
+type key struct {
+	op      point.Op
+	stack   uint64
+	message string // since a client may send all of its requests from one goroutine
+}
+
+// A spot is a visit of the service at a fault point, during a disturbed call.
+type spot struct {
+	key
+	nth       int // among the visits with its key, from 1
+	what      string
+	goroutine uint32
+	stack     []event.Frame
+
+	// fork is the outer part of the stack, down to the first frame in which it differs from that of the spot
+	// before. Between two operations that belong together, the shortest fork ends in the function that makes both.
+	fork []event.Frame
+}
+
+// keyOf returns the key of a visit at a line, a file or a request to another host.
+func (l *Lab) keyOf(v *track.Visit) (k key, ok bool) {
+	isRequest := v.Op == point.Send && v.Client && v.Connection != nil
+	if v.Host != l.world.Service.String() || v.Op&point.Network != 0 && !isRequest {
+		return k, false
+	}
+	k = key{op: v.Op, stack: l.points.Caller()}
+	if isRequest {
+		k.message = v.Site.Subject
+	}
+	return k, true
+}
+
+// survey returns the spots of a step with some operations, from a run in which it is the first of the
+// disturbed ones. It returns false if one of those could not be made.
+func (e *experiment) survey(step int, ops point.Op) (spots []spot, ok bool) {
+	visits := map[key]int{}
+	note := func(v *track.Visit, _ *point.Verdict) {
+		k, ok := e.keyOf(v)
+		if !ok || k.op&ops == 0 {
+			return
+		}
+		visits[k]++
+		if visits[k] <= maxVisits {
+			spots = append(spots, newSpot(k, visits[k], v, spots))
+		}
+	}
+	ref := e.reference(e.disturbed(step), nil, noRestart)
+	e.sample(ref, func(makeCall func()) {
+		e.beginWatch(ops, note)
+		makeCall()
+		e.endWatch()
+	})
+	wasSkipped := func(o *outcome) bool { return o.wasSkipped }
+	if slices.ContainsFunc(ref.runs[0].outcomes[e.from:e.to], wasSkipped) {
+		return nil, false
+	}
+	isUnmasked := func(c *Call) bool { return e.maskOf(c).version == 1 }
+	if spots != nil && slices.ContainsFunc(e.calls[e.to:], isUnmasked) { // or else the first trial would need all references
+		e.sample(ref, nil)
+	}
+	return spots, true
+}
+
+func (l *Lab) beginWatch(ops point.Op, watch func(*track.Visit, *point.Verdict)) {
+	l.watch = watch
+	if ops&point.Run != 0 {
+		l.world.Service.WatchLines(true)
+	}
+}
+
+func (l *Lab) endWatch() {
+	l.watch = nil
+	l.points.UnwatchLines()
+}
+
+// newSpot returns the spot of the calling goroutine.
+func newSpot(k key, nth int, v *track.Visit, earlier []spot) spot {
+	s := spot{key: k, nth: nth, goroutine: sched.CurrentGoroutine(), stack: event.Callers()}
+	s.what = fmt.Sprintf("it %v %s", v.Op, v.Site.Subject)
+	if v.Op == point.Send {
+		s.what += " to " + v.Peer
+	}
+	s.fork = s.stack
+	for _, previous := range slices.Backward(earlier) {
+		if previous.goroutine == s.goroutine {
+			s.fork = forkOf(s.stack, previous.stack)
+			break
+		}
+	}
+	return s
+}
+
+func forkOf(stack, previous []event.Frame) []event.Frame {
+	for depth := 1; depth < len(stack); depth++ {
+		if depth > len(previous) || stack[len(stack)-depth] != previous[len(previous)-depth] {
+			return stack[len(stack)-depth:]
+		}
+	}
+	return stack
+}
+
+// place returns the line that a finding at the spot is about: the end of its fork in the service's own code.
+func (s *spot) place() event.Frame {
+	return event.Innermost(s.fork[max(0, event.OwnFrame(s.fork)):])
+}
+
+// String returns a text such as "main.go:71" or "it writes /data/log (main.go:71)".
+func (s *spot) String() string {
+	switch line := s.place().String(); {
+	case s.op == point.Run:
+		return line
+	case line == "":
+		return s.what
+	default:
+		return s.what + " (" + line + ")"
+	}
+}
