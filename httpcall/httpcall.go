@@ -17,8 +17,8 @@ import (
 // A Response is an HTTP response with its whole body.
 type Response struct {
 	Status int
-	Header http.Header // without Content-Length, which follows from the body
 	Body   []byte
+	Header http.Header // without Content-Length, which follows from the body
 }
 
 // Do sends a request on a new connection, and follows no redirect. Each header has the form "Name: value".

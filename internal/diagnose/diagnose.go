@@ -139,6 +139,10 @@ func Diagnose(c Case) (*Result, error) {
 		return nil, ErrNeedsNoFault
 	}
 
+	if c.Failed.Failures[0].Kind == event.WrongAnswer {
+		return q.diagnoseAnswer()
+	}
+
 	// This has no limit, since it takes few runs, and decides whether a hunt fails.
 	var passesFrom time.Time
 	v, chance, ok := q.explainCrossing()

@@ -80,10 +80,7 @@ func (q *inquiry) reduce() error {
 func (q *inquiry) minimize() {
 	s := q.search
 	s.Reopen()
-	limit := q.limit(searchShare, searchRuns)
-	limit.Fruitless = q.Budget.Fruitless
-	limit.Saving = q.Budget.Saving
-	s.Allow(limit)
+	s.Allow(q.searchLimit())
 	// A hunt needs the kind of a failure more than a smaller run.
 	hunted := q.Failed.Clock != nil && s.Faults() == 0
 	if hunted {
@@ -104,6 +101,13 @@ func (q *inquiry) minimize() {
 		q.explainDraws()
 	}
 	s.Conclude()
+}
+
+func (q *inquiry) searchLimit() shrink.Limit {
+	limit := q.limit(searchShare, searchRuns)
+	limit.Fruitless = q.Budget.Fruitless
+	limit.Saving = q.Budget.Saving
+	return limit
 }
 
 // hasFewFaults reports whether minimization has left some faults of Chaos that can be tested singly.

@@ -44,6 +44,9 @@ func Observe(run *event.Run, failure event.Failure) *report.Account {
 
 // facts returns the state at the failure, and the way of its values. Those that are linked to it come first.
 func (s *scene) facts() []report.Fact {
+	if s.failure.Kind == event.WrongAnswer { // most events belong to the other runs of its service
+		return nil
+	}
 	hosts, exits := s.hostFacts()
 	list := slices.Concat(s.fileFacts(exits), hosts, s.stuckFacts(), s.valueFacts())
 	rank := func(f report.Fact) int {

@@ -10,7 +10,6 @@ import (
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/sched"
-	"github.com/dstkit/dst/simnet"
 )
 
 // A kind is a way to disturb a call.
@@ -112,25 +111,29 @@ func (e *experiment) hold(r *run, meanwhile func()) {
 	release()
 }
 
-// race runs the other disturbed calls while one is held. If one of them waits for it, the next begins anyway.
+// race runs the other disturbed calls while one is held. If one of them has to wait for it, they overlap by
+// chance afterward, and a wrong answer would be blamed on the wrong spot. So then only a hang counts.
 func (e *experiment) race(r *run) {
 	steps := e.disturbed(r.trial.step)
 	usual := e.reference(steps, nil, noRestart).runs[0].outcomes
+	overtook := true
 	e.hold(r, func() {
 		for i, step := range steps[1:] {
 			if i > 0 {
 				e.pause(r)
 			}
-			patience := min(2*(usual[step].end-usual[step].start)+50*time.Millisecond, time.Second)
-			e.await(e.beginStep(r, step).ended, patience)
+			patience := 2*(usual[step].end-usual[step].start) + 50*time.Millisecond
+			overtook = e.await(e.beginStep(r, step).ended, min(patience, timeout/3)) && overtook
 		}
 	})
+	hangs := false
 	for _, step := range steps {
-		e.finish(r.outcomes[step])
+		hangs = e.finish(r.outcomes[step]).timedOut() || hangs
 	}
 	if r.isHit {
 		e.world.Work.Faults++
 	}
+	r.isHit = r.isHit && (overtook || hangs)
 }
 
 func (e *experiment) crash(r *run) {
@@ -194,15 +197,11 @@ func (e *experiment) beginOutage(first *track.Visit, verdict *point.Verdict) {
 func (e *experiment) loseResponse(request *track.Visit, _ *point.Verdict) {
 	c := request.Connection
 	e.watch = func(v *track.Visit, _ *point.Verdict) {
-		if isResponseOn(c, v) {
+		if v.Connection == c && v.Op == point.Send && !v.Client {
 			e.watch = nil
 			c.ResetClient()
 		}
 	}
-}
-
-func isResponseOn(c *simnet.Connection, v *track.Visit) bool {
-	return v.Connection == c && v.Op == point.Send && !v.Client
 }
 
 // lastChange returns the spot of a power loss: the last change of a file, or the zero spot. Its place is the

@@ -31,7 +31,7 @@ type run struct {
 	isVaried bool       // see [experiment.sample]
 
 	trial *trial // or nil
-	isHit bool   // its disturbance has happened
+	isHit bool   // its disturbance has happened, so that the run is judged
 }
 
 // A restart is a way in which the service's process ends before the reads.
@@ -54,6 +54,9 @@ func (e *experiment) play(r *run, doing string, middle func()) {
 	e.inTurn(r, len(e.Setup), e.from)
 	began := e.now()
 	middle()
+	if r.trial != nil && !r.isHit {
+		return
+	}
 	e.sleep(began + recovery - e.now())
 	if r.isVaried {
 		e.sleep(time.Second + e.random(time.Second))

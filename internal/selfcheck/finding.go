@@ -63,62 +63,57 @@ func (e *experiment) finding(t *trial) Finding {
 		f.Disturbed = append(f.Disturbed, Made{e.calls[disturbed], r.outcomes[disturbed].Result})
 	}
 
-	var texts []string
+	outcomes := []*outcome{r.outcomes[step]}
 	for _, ref := range orders {
-		texts = append(texts, e.show(ref.runs[0].outcomes[step]))
+		outcomes = append(outcomes, ref.runs[0].outcomes[step])
 	}
-	texts = excerpts(append(texts, e.show(r.outcomes[step])))
-	f.Found = texts[len(orders)]
-	nearest := slices.MinFunc(orders, func(a, b *reference) int { return e.distance(r, a) - e.distance(r, b) })
-	if want := nearest.runs[0].outcomes[step]; want != nil && !want.failed() && !r.outcomes[step].failed() {
-		mask := e.maskOf(f.Call)
-		f.Path = answer.Differs(mask.Apply(r.outcomes[step].Answer), mask.Apply(want.Answer))
-	}
+	texts := e.contrast(outcomes...)
+	f.Found = texts[0]
 	for i, ref := range orders {
+		gives := texts[1+i]
 		if wrong := e.differences(r, ref); wrong != nil && !slices.Contains(wrong, step) {
 			other := wrong[0]
-			pair := excerpts([]string{e.show(ref.runs[0].outcomes[other]), e.show(r.outcomes[other])})
-			texts[i] = fmt.Sprintf("the same, but %s gives %s and not %s", e.calls[other].Name, pair[0], pair[1])
+			pair := e.contrast(ref.runs[0].outcomes[other], r.outcomes[other])
+			gives = fmt.Sprintf("the same, but %s gives %s and not %s", e.calls[other].Name, pair[0], pair[1])
 		}
-		f.Expected = append(f.Expected, e.describeOrder(ref)+" → "+texts[i])
+		line := e.describeOrder(ref) + " → " + gives
+		if !slices.Contains(f.Expected, line) { // a call may race with itself
+			f.Expected = append(f.Expected, line)
+		}
+	}
+
+	nearest := slices.MinFunc(orders, func(a, b *reference) int { return e.distance(r, a) - e.distance(r, b) })
+	got, want := r.outcomes[step], nearest.runs[0].outcomes[step]
+	if hasAnswer(got) && hasAnswer(want) {
+		f.Path = answer.Differs(e.maskOf(f.Call).Apply(got.Answer), e.maskOf(f.Call).Apply(want.Answer))
 	}
 	return f
 }
 
-// show returns an answer for a report.
-func (e *experiment) show(o *outcome) string {
-	if o == nil {
-		return "absent"
+func hasAnswer(o *outcome) bool { return o != nil && !o.failed() }
+
+// contrast returns a text for each of some outcomes of a call, with what sets it apart. An absent one is nil.
+func (e *experiment) contrast(outcomes ...*outcome) (texts []string) {
+	var answers []answer.Node
+	for _, o := range filter(outcomes, hasAnswer) {
+		answers = append(answers, e.maskOf(o.call).Apply(o.Answer))
 	}
-	return text.OneLine(cmp.Or(o.Error, e.text(o), `""`))
+	answers = answer.Contrast(answers)
+	for _, o := range outcomes {
+		switch {
+		case o == nil:
+			texts = append(texts, "absent")
+		case o.failed():
+			texts = append(texts, brief(o.Error))
+		default:
+			texts = append(texts, brief(cmp.Or(answers[0].String(), `""`)))
+			answers = answers[1:]
+		}
+	}
+	return texts
 }
 
-// excerpts returns some texts without most of the words that they all begin and end with.
-func excerpts(texts []string) []string {
-	const context, longest = 2, 160
-	var words [][]string
-	for _, t := range texts {
-		words = append(words, strings.Split(t, " "))
-	}
-	shortest := len(slices.MinFunc(words, func(a, b []string) int { return len(a) - len(b) }))
-	allAgree := func(word func([]string) string) bool {
-		return !slices.ContainsFunc(words, func(w []string) bool { return word(w) != word(words[0]) })
-	}
-	head, tail := 0, 0
-	for head < shortest && allAgree(func(w []string) string { return w[head] }) {
-		head++
-	}
-	for head+tail < shortest && allAgree(func(w []string) string { return w[len(w)-1-tail] }) {
-		tail++
-	}
-	head, tail = max(0, head-context), max(0, tail-context)
-	var list []string
-	for _, w := range words {
-		excerpt := strings.Repeat("… ", min(head, 1)) + strings.Join(w[head:len(w)-tail], " ") + strings.Repeat(" …", min(tail, 1))
-		list = append(list, text.Shorten(excerpt, longest))
-	}
-	return list
-}
+func brief(s string) string { return text.Shorten(text.OneLine(s), 200) }
 
 func (e *experiment) namesOf(steps []int) (names []string) {
 	for _, step := range steps {
@@ -172,11 +167,11 @@ func (f Finding) Failure() event.Failure {
 		}
 	}
 	if len(f.Before) > 0 {
-		add("first:", strings.TrimSuffix(describeRun(f.Before, ""), "; "))
+		add("before:", strings.TrimSuffix(describeRun(f.Before, ""), "; "))
 	}
-	add("then:", f.Summary)
+	add("trial:", f.Summary)
 	for _, m := range f.Disturbed {
-		add("", m.Name+" → "+text.Shorten(text.OneLine(cmp.Or(m.Error, "succeeds")), 160))
+		add("", m.Name+" → "+brief(cmp.Or(m.Error, "succeeds")))
 	}
 	add("found:", f.Call.Name+" → "+f.Found)
 	add("expected:", f.Expected...)

@@ -3,11 +3,12 @@ package selfcheck
 import (
 	"cmp"
 	"fmt"
-	"maps"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
 )
 
 // A value may vary so rarely that the references do not show it. So a wrong answer counts only if it recurs
@@ -57,32 +58,50 @@ func (l *Lab) Fail(p Plan) {
 	e.search(trials)
 }
 
-// search runs a sample of some trials. It takes those of one function together, so that a saved failure, which
-// names the function, still has its trial when lines have moved.
-func (e *experiment) search(trials []*trial) {
-	const ownWeight = 8 // the service's own code is likelier to be wrong than its libraries
-	groups := map[string][]*trial{}
-	ranks := map[string]uint64{}
+// A group holds the trials of one kind and call whose places are in one function. A seed takes or leaves a
+// whole group, so that a saved failure, which names it, still has its trial when lines have moved.
+type group struct {
+	name      string
+	trials    []*trial
+	isBeneath bool // the spots are in libraries that the function calls
+}
+
+func (e *experiment) groupsOf(trials []*trial) (groups []*group) {
 	for _, t := range trials {
-		frame := event.Innermost(t.fork)
-		subject := fmt.Sprintf("%s of %q in %s, call", t.kind.name, e.calls[t.step].Name, frame.Declaration())
-		if t.kind == powerLoss { // its fix may change the function
-			subject = fmt.Sprintf("power loss after %q, call", e.calls[t.step].Name)
+		g := &group{isBeneath: t.place() != event.Innermost(t.fork)}
+		where := " in " + t.place().Declaration()
+		if t.kind == powerLoss { // its fix is likely to move its place
+			where = ""
+		} else if g.isBeneath {
+			where = " beneath " + t.place().Declaration()
 		}
-		groups[subject] = append(groups[subject], t)
-		ranks[subject] = e.hash(subject)
-		if frame.InMainModule() || t.kind == powerLoss {
-			ranks[subject] /= ownWeight
+		g.name = fmt.Sprintf("%s for %q%s, group", t.kind.name, e.calls[t.step].Name, where)
+		i := slices.IndexFunc(groups, func(other *group) bool { return other.name == g.name })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, g)
 		}
+		groups[i].trials = append(groups[i].trials, t)
 	}
-	byRank := func(a, b string) int { return cmp.Or(cmp.Compare(ranks[a], ranks[b]), cmp.Compare(a, b)) }
+	return groups
+}
+
+// search runs a sample of some trials. Libraries get only a few, since they have most spots and fewest bugs.
+func (e *experiment) search(trials []*trial) {
+	groups := e.groupsOf(trials)
+	slices.SortFunc(groups, func(a, b *group) int { return cmp.Compare(e.hash(a.name), e.hash(b.name)) })
 	left := e.Trials
-	for _, subject := range slices.SortedFunc(maps.Keys(groups), byRank) {
-		if left <= 0 || !e.keeps(subject, 1) {
+	for _, g := range groups {
+		if left <= 0 || !e.keeps(g.name, 1) {
 			continue
 		}
-		for _, t := range groups[subject] {
-			left--
+		if g.isBeneath {
+			draws := rand.New(sched.NewStream(e.hash(g.name))) //nolint:gosec // it follows from the seed
+			draws.Shuffle(len(g.trials), func(i, j int) { g.trials[i], g.trials[j] = g.trials[j], g.trials[i] })
+			g.trials = g.trials[:min(len(g.trials), e.Trials/4)]
+		}
+		left -= len(g.trials)
+		for _, t := range g.trials {
 			if e.isWrong(t) {
 				e.confirm(e.locate(t))
 			}
@@ -149,4 +168,5 @@ func (e *experiment) confirm(t *trial) {
 	}
 	e.reported = append(e.reported, t.origin())
 	e.Found(e.finding(t))
+	e.sleep(e.Pause) // so that the log up to the failure ends with this run
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -33,7 +34,7 @@ var coarsePasses = []pass{
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
 	{"fault", hasFewDrawnFaults, func(s *Search) { s.reduce(sched.ChooseFault) }},
-	{"load", hasFewFaults, (*Search).shortenLoad},
+	{"load", hasLoadAndFewFaults, (*Search).shortenLoad},
 	{"kinds", hasFewFaults, (*Search).removeKinds},
 	{"names", affordsNames, (*Search).removeOperationNames},
 	{"script", hasFewFaults, (*Search).script},
@@ -72,6 +73,11 @@ func isSlowAndScripted(s *Search) bool { return s.opts.Slow && s.isScripted() }
 func isCheapAndScripted(s *Search) bool { return !s.opts.Slow && s.isScripted() }
 
 func hasFewFaults(s *Search) bool { return s.opts.Slow && s.ChaosFaults() < Few }
+
+// The trials that find a wrong answer are no load, and have no end to move.
+func hasLoadAndFewFaults(s *Search) bool {
+	return hasFewFaults(s) && s.opts.Target.Kind != event.WrongAnswer
+}
 
 func affordsNames(s *Search) bool { return hasFewFaults(s) && !s.isOverdrawn() }
 

@@ -141,16 +141,3 @@ func sorted(n Node) Node {
 	slices.SortFunc(n.Parts, compare)
 	return n
 }
-
-// Differs returns the first path at which two answers have other values, or "" if they only arrange them differently.
-func Differs(a, b Node) string {
-	own, other := a.Values(), b.Values()
-	paths := slices.AppendSeq(slices.Collect(maps.Keys(own)), maps.Keys(other))
-	slices.Sort(paths)
-	for _, path := range paths {
-		if len(own[path]) != len(other[path]) || Minus(own[path], other[path]) != nil {
-			return path
-		}
-	}
-	return ""
-}

@@ -164,7 +164,7 @@ func (n Node) String() string {
 	parts := make([]string, len(n.Parts))
 	for i, part := range n.Parts {
 		parts[i] = part.String()
-		if n.Kind == Record {
+		if n.Kind == Record && part.Name != "" {
 			parts[i] = part.Name + ":" + parts[i]
 		}
 	}

@@ -1,0 +1,60 @@
+package answer
+
+import (
+	"maps"
+	"slices"
+)
+
+// Differs returns the first path at which two answers have other values, or "" if they only arrange them differently.
+func Differs(a, b Node) string {
+	own, other := a.Values(), b.Values()
+	paths := slices.AppendSeq(slices.Collect(maps.Keys(own)), maps.Keys(other))
+	slices.Sort(paths)
+	for _, path := range paths {
+		if len(own[path]) != len(other[path]) || Minus(own[path], other[path]) != nil {
+			return path
+		}
+	}
+	return ""
+}
+
+// Contrast returns some answers without most of what they share. If they differ in only one field, it returns that.
+func Contrast(answers []Node) []Node {
+	if len(answers) < 2 {
+		return answers
+	}
+	shortest := len(slices.MinFunc(answers, func(a, b Node) int { return len(a.Parts) - len(b.Parts) }).Parts)
+	agree := func(part func(Node) Node) bool {
+		return !slices.ContainsFunc(answers, func(n Node) bool { return compare(part(n), part(answers[0])) != 0 })
+	}
+	head, tail := 0, 0
+	for head < shortest && agree(func(n Node) Node { return n.Parts[head] }) {
+		head++
+	}
+	for head+tail < shortest && agree(func(n Node) Node { return n.Parts[len(n.Parts)-1-tail] }) {
+		tail++
+	}
+
+	var fields, rests []Node
+	for _, n := range answers {
+		if n.Kind == Record && len(n.Parts) == head+1+tail && (fields == nil || fields[0].Name == n.Parts[head].Name) {
+			fields = append(fields, n.Parts[head])
+		}
+		rests = append(rests, n.without(head, tail))
+	}
+	if len(fields) == len(answers) {
+		return Contrast(fields)
+	}
+	return rests
+}
+
+// without replaces some parts at the start and at the end by ellipses. A text keeps a few of those words.
+func (n Node) without(head, tail int) Node {
+	const context = 3
+	if n.Kind == Text {
+		head, tail = max(0, head-context), max(0, tail-context)
+	}
+	ellipsis := []Node{{Value: "…"}}
+	n.Parts = slices.Concat(ellipsis[:min(1, head)], n.Parts[head:len(n.Parts)-tail], ellipsis[:min(1, tail)])
+	return n
+}
