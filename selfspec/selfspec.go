@@ -88,7 +88,7 @@ func newCall(name string, do func(*Call) (any, error)) *selfcheck.Call {
 // Check must be the last step of the test's body, which must not use [dst.World.Chaos]. It restarts all hosts
 // that have a main for each trial, on the disks that they had when they first served.
 func (s *Service) Check(w *dst.World) {
-	const pause, trials = 100 * time.Millisecond, 12
+	const pause, trials = 100 * time.Millisecond, 16
 	impl, client := (*world.World)(w), w.Host("client")
 	server.Atomically(func() {
 		err := s.prepare()

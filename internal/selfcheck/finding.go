@@ -179,7 +179,7 @@ func (f Finding) Failure() event.Failure {
 		add("differs:", f.Path)
 	}
 	if f.Stack != nil {
-		add("stack:", report.CallChain(f.Stack[max(0, event.OwnFrame(f.Stack)):], stackFrames))
+		add("stack:", report.CallChain(ownPart(f.Stack), stackFrames))
 	}
 	return event.Failure{
 		Kind: event.WrongAnswer, Place: f.Place, Name: f.Point, Stack: f.Stack, Disturbance: f.Kind, Text: "wrong answer",

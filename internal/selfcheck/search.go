@@ -61,19 +61,20 @@ func (l *Lab) Fail(p Plan) {
 // A group holds the trials of one kind and call whose places are in one function. A seed takes or leaves a
 // whole group, so that a saved failure, which names it, still has its trial when lines have moved.
 type group struct {
-	name      string
-	trials    []*trial
-	isBeneath bool // the spots are in libraries that the function calls
+	name   string
+	trials []*trial
+
+	// isRest marks the one group for libraries and shared code. They have most spots and fewest bugs, so only
+	// a few of its trials run.
+	isRest bool
 }
 
 func (e *experiment) groupsOf(trials []*trial) (groups []*group) {
 	for _, t := range trials {
-		g := &group{isBeneath: t.place() != event.Innermost(t.fork)}
+		g := &group{isRest: t.isShared || t.place() != event.Innermost(t.fork) || t.kind == powerLoss}
 		where := " in " + t.place().Declaration()
-		if t.kind == powerLoss { // its fix is likely to move its place
+		if g.isRest {
 			where = ""
-		} else if g.isBeneath {
-			where = " beneath " + t.place().Declaration()
 		}
 		g.name = fmt.Sprintf("%s for %q%s, group", t.kind.name, e.calls[t.step].Name, where)
 		i := slices.IndexFunc(groups, func(other *group) bool { return other.name == g.name })
@@ -86,29 +87,34 @@ func (e *experiment) groupsOf(trials []*trial) (groups []*group) {
 	return groups
 }
 
-// search runs a sample of some trials. Libraries get only a few, since they have most spots and fewest bugs.
+// search runs a sample of some trials.
 func (e *experiment) search(trials []*trial) {
 	groups := e.groupsOf(trials)
 	slices.SortFunc(groups, func(a, b *group) int { return cmp.Compare(e.hash(a.name), e.hash(b.name)) })
 	left := e.Trials
-	for _, g := range groups {
-		if left <= 0 || !e.keeps(g.name, 1) {
-			continue
+	for _, g := range filter(groups, func(g *group) bool { return !g.isRest }) {
+		if left > 0 && e.keeps(g.name, 1) {
+			left -= len(g.trials)
+			e.try(g.trials)
 		}
-		if g.isBeneath {
-			draws := rand.New(sched.NewStream(e.hash(g.name))) //nolint:gosec // it follows from the seed
-			draws.Shuffle(len(g.trials), func(i, j int) { g.trials[i], g.trials[j] = g.trials[j], g.trials[i] })
-			g.trials = g.trials[:min(len(g.trials), e.Trials/4)]
-		}
-		left -= len(g.trials)
-		for _, t := range g.trials {
-			if e.isWrong(t) {
-				e.confirm(e.locate(t))
-			}
+	}
+	for _, g := range filter(groups, func(g *group) bool { return g.isRest }) {
+		draws := rand.New(sched.NewStream(e.hash(g.name))) //nolint:gosec // it follows from the seed
+		draws.Shuffle(len(g.trials), func(i, j int) { g.trials[i], g.trials[j] = g.trials[j], g.trials[i] })
+		if e.keeps(g.name, 1) {
+			e.try(g.trials[:min(len(g.trials), e.Trials/8)])
 		}
 	}
 	if !e.isOver() {
 		e.doing = nil
+	}
+}
+
+func (e *experiment) try(trials []*trial) {
+	for _, t := range trials {
+		if e.isWrong(t) {
+			e.confirm(e.locate(t))
+		}
 	}
 }
 

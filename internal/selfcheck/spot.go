@@ -27,6 +27,7 @@ type spot struct {
 	what      string
 	goroutine uint32
 	stack     []event.Frame
+	isShared  bool // reads and writes both pass it, as when the service accepts a connection
 
 	// fork is the outer part of the stack, down to the first frame in which it differs from that of the spot
 	// before. Between two operations that belong together, the shortest fork ends in the function that makes both.
@@ -70,11 +71,30 @@ func (e *experiment) survey(step int, ops point.Op) (spots []spot, ok bool) {
 	if slices.ContainsFunc(ref.runs[0].outcomes[e.from:e.to], wasSkipped) {
 		return nil, false
 	}
+	if ops&point.Run != 0 {
+		e.markShared(spots, e.calls[step], ref.runs[len(ref.runs)-1])
+	}
 	isUnmasked := func(c *Call) bool { return e.maskOf(c).version == 1 }
 	if spots != nil && slices.ContainsFunc(e.calls[e.to:], isUnmasked) { // or else the first trial would need all references
 		e.sample(ref, nil)
 	}
 	return spots, true
+}
+
+// markShared makes a read after the run that has surveyed a write, or the reverse, and marks the spots of both.
+func (e *experiment) markShared(spots []spot, surveyed *Call, r *run) {
+	other := slices.IndexFunc(e.calls[e.from:], func(c *Call) bool { return c.IsRead != surveyed.IsRead })
+	if other < 0 {
+		return
+	}
+	e.beginWatch(point.Run, func(v *track.Visit, _ *point.Verdict) {
+		k, ok := e.keyOf(v)
+		for i := range spots {
+			spots[i].isShared = spots[i].isShared || ok && k == spots[i].key && k.op == point.Run
+		}
+	})
+	e.finish(e.begin(e.calls[e.from+other], len(e.calls)+1, r.outcomes))
+	e.endWatch()
 }
 
 func (l *Lab) beginWatch(ops point.Op, watch func(*track.Visit, *point.Verdict)) {
@@ -96,7 +116,7 @@ func newSpot(k key, nth int, v *track.Visit, earlier []spot) spot {
 	if v.Op == point.Send {
 		s.what += " to " + v.Peer
 	}
-	s.fork = s.stack
+	s.fork = ownPart(s.stack)
 	for _, previous := range slices.Backward(earlier) {
 		if previous.goroutine == s.goroutine {
 			s.fork = forkOf(s.stack, previous.stack)
@@ -116,9 +136,10 @@ func forkOf(stack, previous []event.Frame) []event.Frame {
 }
 
 // place returns the line that a finding at the spot is about: the end of its fork in the service's own code.
-func (s *spot) place() event.Frame {
-	return event.Innermost(s.fork[max(0, event.OwnFrame(s.fork)):])
-}
+func (s *spot) place() event.Frame { return event.Innermost(ownPart(s.fork)) }
+
+// ownPart returns a stack from its innermost line of the service's own code on, if it has one.
+func ownPart(stack []event.Frame) []event.Frame { return stack[max(0, event.OwnFrame(stack)):] }
 
 // String returns a text such as "main.go:71" or "it writes /data/log (main.go:71)".
 func (s *spot) String() string {
