@@ -95,7 +95,7 @@ func (s *Service) Check(w *dst.World) {
 		if err == nil {
 			lab := selfcheck.NewLab(selfcheck.Service{
 				Host: (*world.Host)(s.Host), Setup: s.setup, Durable: s.Durable, Harmless: s.Harmless, Pause: pause, Trials: trials,
-				Go: client.Go, Found: func(f selfcheck.Finding) { impl.Fail(f.Failure()) },
+				Client: (*world.Host)(client), Found: func(f selfcheck.Finding) { impl.Fail(f.Failure()) },
 			})
 			err = lab.Explore(s.calls)
 		}

@@ -104,6 +104,9 @@ func (o *draftOptions) draft(path string) (*openapi.Draft, error) {
 		return nil, err
 	}
 	defer service.Close()
+	if !service.HasSQL { // a draft has to undo the requests that it tries
+		return nil, fmt.Errorf("expected %s to use PostgreSQL or MySQL, found that it connects to neither; select the database with -env, or write the list by hand", service.Path)
+	}
 	fmt.Fprintln(o.Progress, "trying the operations of", path)
 	return openapi.NewDraft(spec, login, func() (openapi.World, error) { return service.NewWorld() })
 }

@@ -33,34 +33,47 @@ func (r *Result) addRequestFindings() {
 			r.RequestsUnconfirmed = append(r.RequestsUnconfirmed, f)
 		}
 	}
+	r.addAnswers()
 	r.separateEntries()
 }
 
-// requestFinding returns a finding with an occurrence for each request that shows it.
-func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
-	p, first := r.requests.pkg, sightings[0]
-	place := event.Innermost(first.Stack())
-	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+first.Clause(), ": ")), Site: r.requestSite(first, first.Kind, first.Culprit.Label)}
+// newRequestFinding returns a finding at a place. If that is not in the service's module, it is at a request.
+func (r *Result) newRequestFinding(place event.Frame, clause, site string, blamed *requests.Request) *ci.Finding {
+	p := r.requests.pkg
+	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+clause, ": ")), Site: site, ID: p.ImportPath + ": " + site}
 	if within(place.File, p.Module.Dir) {
 		f.File = p.relative(place.File)
 		f.Line = place.Line
 		f.Artifact = p.root.Artifact(place.File)
 	} else {
 		f.File = r.settings.Requests
-		f.Line = r.requests.Requests[first.Blamed()-1].Line
+		f.Line = blamed.Line
 		f.Artifact = p.root.Artifact(absolute(f.File))
 	}
-	f.ID = p.ImportPath + ": " + f.Site
+	return f
+}
+
+// requestOccurrence returns the occurrence of a finding in a request.
+func (r *Result) requestOccurrence(title string, t *report.Trial) *ci.Occurrence {
+	o := &ci.Occurrence{Failed: 1, Trial: t}
+	o.Report = report.Report{Package: r.requests.pkg.ImportPath, Test: title, Seed: 1, Ran: 1}
+	o.Rerun = r.settings.requestCommand("-trial", t.ID)
+	return o
+}
+
+// requestFinding returns a finding with an occurrence for each request that shows it.
+func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
+	first := sightings[0]
+	place := event.Innermost(first.Stack())
+	f := r.newRequestFinding(place, first.Clause(), r.requestSite(first, first.Kind, first.Culprit.Label), r.requests.Requests[first.Blamed()-1])
 	for _, s := range sightings {
 		title := r.requests.Requests[s.Blamed()-1].Title
 		if slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Test == title }) {
 			continue
 		}
-		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
-		o.Report = report.Report{Package: p.ImportPath, Test: title, Seed: 1, Ran: 1}
+		o := r.requestOccurrence(title, r.requests.Describe(s))
 		o.Trial.Variants = r.requests.Variants(sightings, s)
 		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
-		o.Rerun = r.settings.requestCommand("-trial", s.String())
 		if first.Confirmation != requests.Confirmed { // it needs the trials before it
 			state := r.requests.Requests[s.State-1].Title
 			o.Rerun = r.settings.requestCommand("-run", "^"+regexp.QuoteMeta(state)+"$")

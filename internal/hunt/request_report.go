@@ -23,7 +23,7 @@ import (
 type RequestTotals struct {
 	Requests    int `json:"requests"`
 	Succeeded   int `json:"succeeded"` // in the clean run
-	Writing     int `json:"writing"`   // those of them that have changed rows
+	Writing     int `json:"writing"`   // those of them that have changed rows, or without SQL those that are no reads
 	Judged      int `json:"judged"`    // those that have had all of their trials
 	Statements  int `json:"statements"`
 	Pairs       int `json:"pairs"`
@@ -100,7 +100,7 @@ func (r *Result) judgeRequests() {
 		if !q.OK() {
 			continue
 		}
-		if t.Succeeded++; q.ChangesRows() {
+		if t.Succeeded++; q.ChangesRows() || !h.HasSQL() && !q.IsRead() {
 			t.Writing++
 		} else if q.Clean.Unended != nil || q.Clean.Altered != "" {
 			unread = true
@@ -115,7 +115,9 @@ func (r *Result) judgeRequests() {
 		}
 		unanswered = extend(unanswered, q.Unanswered())
 	}
-	if t.Writing == 0 && t.Succeeded > 0 && !unread {
+	if !h.HasSQL() {
+		r.checkList()
+	} else if t.Writing == 0 && t.Succeeded > 0 && !unread {
 		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected a request that changes a row, found none; add requests that create, update or delete, after a login"})
 	} else if idle != nil {
 		r.notice("requests have changed no row: %s", text.List(abridged(idle)))
@@ -136,7 +138,9 @@ func (r *Result) judgeRequests() {
 		r.notice("%s did not reach their statements, which vary from run to run", text.Count(t.Missed, "trial"))
 	}
 	r.purpose, r.Next = "To pin these guesses:", h.pinned
-	r.noteExcuses()
+	if h.HasSQL() {
+		r.noteExcuses()
+	}
 }
 
 // noteExcuses says what the rules have set aside, and how the list can change the verdicts.
@@ -168,19 +172,23 @@ func (h *requestRecord) printCleanRun(w io.Writer) {
 	}
 	fmt.Fprintln(w, "without faults:")
 	for _, q := range h.Requests {
-		fmt.Fprintf(w, "    %s: %s\n", q.Title, q.Result())
+		fmt.Fprintf(w, "    %s: %s\n", q.Title, h.Result(q))
 	}
 	fmt.Fprintln(w)
 }
 
 // summary says what was covered.
 func (t *RequestTotals) summary(r *Result) string {
-	line := fmt.Sprintf("%s: %d succeeded, %d changed rows, ", text.Count(t.Requests, "request"), t.Succeeded, t.Writing)
+	writing, faults := "changed rows", "faults at "+text.Count(t.Statements, "statement")
+	if !r.requests.HasSQL() {
+		writing, faults = "may write", "faults"
+	}
+	line := fmt.Sprintf("%s: %d succeeded, %d %s, ", text.Count(t.Requests, "request"), t.Succeeded, t.Writing, writing)
 	if t.Trials == 0 {
 		line += "none had trials"
 	} else {
-		line += fmt.Sprintf("%d had all trials\nfaults at %s and races of %s, in %s and %.1f s: %s, %s", t.Judged,
-			text.Count(t.Statements, "statement"), text.Count(t.Pairs, "pair"), text.Count(t.Trials, "trial"), r.Totals.Seconds,
+		line += fmt.Sprintf("%d had all trials\n%s and races of %s, in %s and %.1f s: %s, %s", t.Judged,
+			faults, text.Count(t.Pairs, "pair"), text.Count(t.Trials, "trial"), r.Totals.Seconds,
 			text.Count(len(r.Requests), "finding"), text.Count(len(r.RequestWarnings), "warning"))
 	}
 	if n := len(r.Undecided); n > 0 {
@@ -202,6 +210,9 @@ func replayTrial(ctx context.Context, s Settings, w io.Writer) (Status, error) {
 		return Incomplete, err
 	}
 	h := rec.requests
+	if s.Trial.State <= len(h.Requests) && !h.HasSQL() && h.Requests[s.Trial.State-1].Worlds > 0 {
+		return h.printAnswers(w, s.FailOn)
+	}
 	if h.Replayed == nil {
 		problem := fmt.Sprintf("expected a trial that %s can have, found %v; the numbers change with the list and the code, so hunt again", s.Requests, s.Trial)
 		if s.Trial.State <= len(h.Requests) {

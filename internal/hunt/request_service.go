@@ -67,10 +67,13 @@ func (s Settings) describeService() (d service.Description, err error) {
 		}
 		d.Copies = append(d.Copies, service.Copy{From: c.From, To: path.Join("/", s.Copies[i].To), IsDir: info.IsDir()})
 	}
-	// Each server starts as a stand-in, from which the search learns the account that the service wants.
+	// An SQL server starts as a stand-in, from which the search learns the account that the service wants.
 	for i, resolved := range s.With.Servers {
 		server := given[i].Server
 		server.Program, server.Port, server.Schema, server.Migrations = "", resolved.Port, resolved.Schema, resolved.Migrations
+		if !server.Kind.SQL() { // the service may connect to it only in a later request
+			server.Program = resolved.Program
+		}
 		if server.GivenSchema = server.HasSchema(); server.Kind == customary.Redis && server.Password != "" {
 			server = server.WithLogin("", server.Password, "")
 		}

@@ -126,12 +126,15 @@ func sharesTable(a, b wire.Step) bool {
 }
 
 // Result describes what a request has done in the survey.
-func (r *Request) Result() string {
+func (h *Hunt) Result(r *Request) string {
 	if r.Clean == nil {
 		return "not sent"
 	}
 	statements := slices.DeleteFunc(slices.Clone(r.Clean.Steps), func(s wire.Step) bool { return s.Site == 0 })
-	result := describeReply(r.Clean.Replies[0]) + ", " + text.Count(len(statements), "statement")
+	result := describeReply(r.Clean.Replies[0])
+	if h.HasSQL() {
+		result += ", " + text.Count(len(statements), "statement")
+	}
 	if tables := r.changedTables(); tables != nil {
 		result += ", changes " + text.List(tables)
 	}

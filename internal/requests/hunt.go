@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,9 +28,10 @@ type Options struct {
 type Hunt struct {
 	Options
 	Requests    []*Request
-	Findings    []Finding // in the order of the list, until [Hunt.Rank]
-	Unconfirmed []Finding // those that did not recur in a new world
-	Replayed    *Sighting // of Options.Only, whatever its verdict; nil if there is no such trial
+	Findings    []Finding  // in the order of the list, until [Hunt.Rank]
+	Unconfirmed []Finding  // those that did not recur in a new world
+	Answers     [][]Answer // in place of Findings, for a service without SQL; by their faulty points
+	Replayed    *Sighting  // of Options.Only, whatever its verdict; nil if there is no such trial
 
 	service  *Service
 	file     *httpfile.File
@@ -46,6 +48,10 @@ func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt
 	fmt.Fprintf(o.Progress, "sending %s without faults\n", text.Count(len(file.Requests), "request"))
 	if err := h.survey(); err != nil {
 		return h, err
+	}
+	if !s.HasSQL {
+		h.checkAnswers(timed)
+		return h, nil
 	}
 	selected := h.selected()
 	for now, format := range [rounds]string{"tried %d of %s\n", "raced %d of %s in new worlds\n"} {
@@ -114,15 +120,24 @@ func (h *Hunt) explore(ctx context.Context, r *Request, now round) {
 	if close(r.hasMet[now]); races && err == nil {
 		err = l.raceEarlier(now)
 	}
-	if r.Judged = r.Judged && err == nil; err == nil || r.Problem != "" {
-		return
-	} else if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	if err != nil {
+		h.noteUnfinished(ctx, r, err)
+	}
+}
+
+// noteUnfinished says why a request has not had all of its trials, unless it has a problem already.
+func (h *Hunt) noteUnfinished(ctx context.Context, r *Request, err error) {
+	r.Judged = false
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		err = errors.New("time was up; raise -time")
 	} else if ctx.Err() != nil {
 		err = errors.New("the hunt was interrupted")
 	}
-	r.Problem = fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title, err)
+	r.Problem = cmp.Or(r.Problem, fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title, err))
 }
+
+// HasSQL reports whether the service uses an SQL database.
+func (h *Hunt) HasSQL() bool { return h.service.HasSQL }
 
 // parallel calls f with the numbers below n, on all cores.
 func parallel(n int, f func(int)) {

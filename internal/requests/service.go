@@ -4,6 +4,9 @@
 // A survey sends the list once. Then each request gets a world that has replayed the requests before
 // it, in which it has a fault at each statement, and races with itself and with the others. Package rig
 // runs these trials, and package judge compares their outcomes. A finding must recur in a new world.
+//
+// Without an SQL database there are no rows to compare or restore. Package selfcheck then compares the
+// responses, and restarts the service for each trial.
 package requests
 
 import (
@@ -28,6 +31,7 @@ import (
 // A Service starts worlds, each with the service and its servers. It is safe for concurrent use.
 type Service struct {
 	*firsttest.Running
+	HasSQL  bool // it uses PostgreSQL or MySQL
 	setup   wire.Setup
 	release func()
 
@@ -44,12 +48,11 @@ func NewService(r *firsttest.Running, release func()) (*Service, error) {
 		}
 	}
 	i := slices.IndexFunc(r.Servers, func(d service.Server) bool { return d.Kind.SQL() })
+	s.HasSQL = i >= 0
 	switch {
 	case s.setup.Ports == nil:
 		return nil, fmt.Errorf("expected %s to serve HTTP/1.1, found no such port", r.Path)
-	case i < 0:
-		return nil, fmt.Errorf("expected %s to use PostgreSQL or MySQL, found that it connects to neither; select the database with -env", r.Path)
-	case r.Servers[i].Socket != "":
+	case s.HasSQL && r.Servers[i].Socket != "":
 		return nil, fmt.Errorf("expected %s to reach %s over TCP, found a socket file; give it the host localhost with -env", r.Path, r.Servers[i].Kind.Title())
 	}
 	return s, nil
@@ -151,9 +154,7 @@ func (s *Service) NewWorld() (*World, error) {
 // Close ends the world.
 func (w *World) Close() { w.service.give(w.process) }
 
-// pause is the virtual time between two requests. Times in whole seconds then differ, and most rate
-// limits are kept.
-const pause = 1100 * time.Millisecond
+const pause = wire.Pause
 
 func (w *World) run(t wire.Trial) (*wire.Outcome, error) {
 	if t.Action == "" {

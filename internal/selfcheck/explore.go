@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/dstkit/dst/internal/base/text"
 )
@@ -79,19 +78,14 @@ func (l *Lab) byRank(slot string) func(a, b *Call) int {
 // Each word that another call has gets an equal chance, and so does none.
 func (l *Lab) sharesWord(slot string, main *Call, calls []*Call) func(*Call) bool {
 	has := func(word string) func(*Call) bool {
-		return func(c *Call) bool { return word == "" || slices.Contains(Words(c.Name), word) }
+		return func(c *Call) bool { return word == "" || slices.Contains(text.Words(c.Name), word) }
 	}
-	words := filter(Words(main.Name), func(word string) bool {
+	words := filter(text.Words(main.Name), func(word string) bool {
 		n := len(filter(calls, has(word)))
 		return 1 < n && n < len(calls)
 	})
 	words = append(slices.Concat(words, words), "")
 	return has(words[l.hash("word", slot)%uint64(len(words))])
-}
-
-// Words splits a text at everything but letters and digits.
-func Words(s string) []string {
-	return strings.FieldsFunc(s, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
 func filter[T any](all []T, keep func(T) bool) []T {

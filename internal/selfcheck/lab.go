@@ -25,6 +25,8 @@ const (
 // A Lab runs a service in one world. Its methods are called from the test's body, in kernel context.
 type Lab struct {
 	Service
+	Tried int // the trials so far, without their repetitions
+
 	world  world.Lab
 	points *track.Tracker
 	waiter sched.Waiter
@@ -157,7 +159,11 @@ func (l *Lab) begin(c *Call, id int, visible []*outcome) *outcome {
 		l.end(o, failure("not made"))
 		return o
 	}
-	l.Go(func() {
+	spawn := l.world.Go
+	if l.Client != nil {
+		spawn = l.Client.Go
+	}
+	spawn(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout) //dst:ignore wallclock virtual: it runs in a world
 		defer cancel()
 		turn := &Turn{Context: ctx, ID: id, lab: l, visible: visible}

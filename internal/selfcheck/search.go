@@ -121,6 +121,7 @@ func (e *experiment) try(trials []*trial) {
 // isWrong runs a trial, unless it has run.
 func (e *experiment) isWrong(t *trial) bool {
 	if t.run == nil && !e.isOver() {
+		e.Tried++
 		t.run = e.disturb(t)
 		t.wrong = e.judge(t.run, fewRuns)
 	}

@@ -29,9 +29,8 @@ type Service struct {
 	Pause  time.Duration // between two calls
 	Trials int           // after which a plan gets no more, except within the same function
 
-	// These are called in kernel context.
-	Go    func(func()) // starts the goroutine of a call
-	Found func(Finding)
+	Client *world.Host   // that makes the calls, or nil for the test's body
+	Found  func(Finding) // is called in kernel context
 }
 
 // A Call is a write or a read of the service.

@@ -150,6 +150,14 @@ func convertJSON(value any) (n Node) {
 	return n
 }
 
+// Fields returns the parts of a record, or else nil.
+func (n Node) Fields() []Node {
+	if n.Kind != Record {
+		return nil
+	}
+	return n.Parts
+}
+
 // Named returns n with a name.
 func (n Node) Named(name string) Node {
 	n.Name = name

@@ -74,3 +74,8 @@ func WithoutColors(s string) string {
 
 // OneLine is like [Printable], but it escapes newlines too.
 func OneLine(s string) string { return strings.ReplaceAll(Printable(s), "\n", `\n`) }
+
+// Words splits a text at everything but letters and digits.
+func Words(s string) []string {
+	return strings.FieldsFunc(s, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}

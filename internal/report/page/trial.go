@@ -18,7 +18,9 @@ func writeTrial(b *strings.Builder, t *report.Trial) {
 		found := cmp.Or(strings.Join(t.Found, "\n"), "none of that")
 		fmt.Fprintf(b, "<table class=trial><tr><th>expected<th>found<tr><td><pre>%s</pre><td><pre>%s</pre></table>\n", escape(expected), escape(found))
 	}
-	fmt.Fprintf(b, "<p class=line>Remedy: %s.</p>\n", escape(t.Remedy))
+	if t.Remedy != "" {
+		fmt.Fprintf(b, "<p class=line>Remedy: %s.</p>\n", escape(t.Remedy))
+	}
 	if t.Rule != "" {
 		fmt.Fprintf(b, "<p class=line>Excused: %s.</p>\n", escape(t.Excuse()))
 	}

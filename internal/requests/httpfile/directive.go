@@ -31,6 +31,12 @@ func (p *parser) parseDirective(comment string) error {
 		p.request.NoRedirect = true
 	case "no-cookie-jar":
 		p.request.NoCookieJar = true
+	case "read":
+		p.request.Read = true
+	case "not-atomic":
+		p.request.NotAtomic = true
+	case "durable":
+		p.file.Durable = true
 	case "capture":
 		args := captureArgs.FindStringSubmatch(m[2])
 		if args == nil {

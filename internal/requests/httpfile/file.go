@@ -29,6 +29,7 @@ type File struct {
 	Responses []service.FixedResponse
 
 	Strict, Harmless []string // the words of the lines "# @strict" and "# @harmless"
+	Durable          bool     // it has a line "# @durable"
 
 	responseFiles  map[int]string    // the files that hold the bodies of Responses, by index
 	included       map[string][]byte // the files that bodies include
@@ -54,6 +55,7 @@ type Request struct {
 	Captures    []Capture
 
 	NoRedirect, NoCookieJar bool
+	Read, NotAtomic         bool // it has a line "# @read", or "# @not-atomic"
 
 	bodyLines []int // the line in the file of each line of Body
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -77,8 +78,8 @@ func (d Difference) Renumbers() bool {
 	if len(d.Lacking) != 1 || len(d.Extra) != 1 || d.Extra[0].Op != wire.Insert {
 		return false
 	}
-	want := minus(d.Lacking[0].leaves, d.Extra[0].leaves)
-	got := minus(d.Extra[0].leaves, d.Lacking[0].leaves)
+	want := answer.Minus(d.Lacking[0].leaves, d.Extra[0].leaves)
+	got := answer.Minus(d.Extra[0].leaves, d.Lacking[0].leaves)
 	if len(want) != 1 || len(got) != 1 {
 		return false
 	}
@@ -105,7 +106,7 @@ func (d Difference) Sentences() (expected, found []string) {
 		for i, f := range facts {
 			shown, prefix := f.leaves, ""
 			for _, g := range others[min(max(0, i-nearby), len(others)):min(i+nearby, len(others))] {
-				if rest := minus(f.leaves, g.leaves); g.Op == f.Op && g.Table == f.Table && len(rest) > 0 && len(rest) < len(shown) {
+				if rest := answer.Minus(f.leaves, g.leaves); g.Op == f.Op && g.Table == f.Table && len(rest) > 0 && len(rest) < len(shown) {
 					shown, prefix = rest, "… "
 				}
 			}

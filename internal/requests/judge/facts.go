@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -94,8 +95,8 @@ func (m Mask) allFacts(changes []wire.Change) (list []Fact) {
 func (m Mask) updates(row Fact) (list []Fact) {
 	before := fieldLeaves(row.row.Old)
 	after := fieldLeaves(row.row.New)
-	gone := minus(before, after)
-	come := minus(after, before)
+	gone := answer.Minus(before, after)
+	come := answer.Minus(after, before)
 	oldTimes := map[string]string{} // by path
 	for _, l := range gone {
 		if timeValue.MatchString(l.value) {

@@ -2,13 +2,12 @@ package judge
 
 import (
 	"bytes"
-	"encoding/json"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -17,7 +16,7 @@ import (
 // order does not count.
 type leaf struct{ path, value string }
 
-const null = "NULL"
+const null = answer.Null
 
 // fieldLeaves returns the leaves of a row or a message.
 func fieldLeaves(fields []wire.Field) (list []leaf) {
@@ -26,8 +25,8 @@ func fieldLeaves(fields []wire.Field) (list []leaf) {
 		case f.Null:
 			list = append(list, leaf{f.Name, null})
 		case f.Value == "null": // JSON that is as empty as {}
-		case isJSON(f.Value):
-			list = appendJSON(list, f.Name, []byte(f.Value))
+		case answer.IsJSON([]byte(f.Value)):
+			list = appendJSON(list, f.Name, answer.JSON([]byte(f.Value)))
 		case postgresArray.MatchString(f.Value): // its length counts even if its elements vary
 			list = append(list, leaf{f.Name, f.Value}, leaf{f.Name + ".length", strconv.Itoa(strings.Count(f.Value, ",") + 1)})
 		default:
@@ -39,37 +38,20 @@ func fieldLeaves(fields []wire.Field) (list []leaf) {
 
 var postgresArray = regexp.MustCompile(`^\{[[:print:]]+\}$`)
 
-func isJSON(s string) bool {
-	s = strings.TrimSpace(s)
-	return s != "" && (s[0] == '{' || s[0] == '[') && json.Valid([]byte(s))
-}
-
-// appendJSON appends the scalars of valid JSON. A key that looks like an ID is a value too.
-func appendJSON(list []leaf, path string, data json.RawMessage) []leaf {
-	var (
-		object map[string]json.RawMessage
-		array  []json.RawMessage
-		text   string
-	)
-	switch {
-	case string(data) == "null":
-		return append(list, leaf{path, null})
-	case json.Unmarshal(data, &text) == nil:
-		return append(list, leaf{path, text})
-	case json.Unmarshal(data, &array) == nil:
-		for _, element := range array {
-			list = appendJSON(list, path+"[]", element)
+// appendJSON appends the scalars of JSON. A key that looks like an ID is a value too.
+func appendJSON(list []leaf, path string, n answer.Node) []leaf {
+	if n.Kind == answer.Scalar {
+		return append(list, leaf{path, n.Value})
+	}
+	for _, part := range n.Parts {
+		switch {
+		case n.Kind == answer.List:
+			list = appendJSON(list, path+"[]", part)
+		case strings.HasPrefix(point.Mask(part.Name), "*"):
+			list = appendJSON(append(list, leaf{path + ".key", part.Name}), path+".*", part)
+		default:
+			list = appendJSON(list, path+"."+part.Name, part)
 		}
-	case json.Unmarshal(data, &object) == nil:
-		for _, key := range slices.Sorted(maps.Keys(object)) {
-			name := key
-			if strings.HasPrefix(point.Mask(key), "*") {
-				name, list = "*", append(list, leaf{path + ".key", key})
-			}
-			list = appendJSON(list, path+"."+name, object[key])
-		}
-	default:
-		return append(list, leaf{path, string(data)})
 	}
 	return list
 }
@@ -92,8 +74,8 @@ func replyLeaves(r wire.Reply) (list []leaf) {
 		name, _, _ := strings.Cut(cookie, "=")
 		list = append(list, leaf{"Set-Cookie " + point.Mask(name), "set"})
 	}
-	if body := bytes.TrimSpace(r.Last.Body); isJSON(string(body)) || string(body) == "null" {
-		return appendJSON(list, "body", body)
+	if body := bytes.TrimSpace(r.Last.Body); answer.IsJSON(body) || string(body) == "null" {
+		return appendJSON(list, "body", answer.JSON(body))
 	}
 	for _, part := range textBreak.Split(string(r.Last.Body), -1) {
 		addText("text ", part)
@@ -116,18 +98,4 @@ func (l leaf) canonical() string {
 		return l.value
 	}
 	return strconv.FormatFloat(number, 'g', -1, 64)
-}
-
-// minus subtracts multisets.
-func minus[T comparable](a, b []T) (rest []T) {
-	count := map[T]int{}
-	for _, v := range b {
-		count[v]++
-	}
-	for _, v := range a {
-		if count[v]--; count[v] < 0 {
-			rest = append(rest, v)
-		}
-	}
-	return rest
 }

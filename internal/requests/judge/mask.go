@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -41,13 +42,10 @@ func (m Mask) Join(others ...Mask) Mask {
 
 // Learn adds what differs between two runs of the same requests.
 func (m Mask) Learn(a, b *wire.Outcome) {
-	others := m.valuesOf(b)
-	for p, values := range m.valuesOf(a) {
-		if len(values) != len(others[p]) || minus(values, others[p]) == nil {
-			continue
-		}
+	values, others := m.valuesOf(a), m.valuesOf(b)
+	for p := range answer.Varying(values, others) {
 		m.varying[p] = true
-		if minus(daysOf(values), daysOf(others[p])) != nil {
+		if answer.Minus(daysOf(values[p]), daysOf(others[p])) != nil {
 			m.varying[p.day()] = true
 		}
 	}
@@ -73,14 +71,14 @@ func tableOf(c wire.Change) string { return cmp.Or(c.Table, string(c.Op)) }
 
 // The values of masked leaves.
 const (
-	anyValue = "*"
+	anyValue = answer.Any
 	anyTime  = "<time>"
 )
 
 // apply masks leaves.
 func (m Mask) apply(table string, leaves []leaf) []leaf {
 	for i, l := range leaves {
-		if !m.varying[Place{table, l.path}] || l.value == null || l.value == "" {
+		if !m.varying[Place{table, l.path}] || !answer.IsPresent(l.value) {
 			continue
 		}
 		if leaves[i].value = anyValue; timeValue.MatchString(l.value) {

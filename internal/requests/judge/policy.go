@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -92,7 +93,7 @@ func (s Survey) logs() map[string]bool {
 	work := map[string][]string{}
 	for _, o := range s.Clean {
 		for _, step := range o.Steps {
-			used = append(used, minus(step.Tables, step.Written)...)
+			used = append(used, answer.Minus(step.Tables, step.Written)...)
 		}
 		inserted := tablesWith(o.Changes, wire.Insert)
 		updated := tablesWith(o.Changes, wire.Update)

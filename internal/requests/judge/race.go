@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -18,6 +19,17 @@ type Order struct{ First, Both *wire.Outcome }
 
 // Swap returns the orders for the requests in exchanged roles.
 func (s Serial) Swap() Serial { return Serial{s[1], s[0]} }
+
+// changes returns those of some of the requests, in an order.
+func (s Serial) changes(order []int) []wire.Change {
+	switch len(order) {
+	case 0:
+		return nil
+	case 1:
+		return s[order[0]].First.Changes
+	}
+	return s[order[0]].Both.Changes
+}
 
 // Independent reports whether two requests have the sum of their effects in both orders.
 func (m Mask) Independent(s Serial) bool {
@@ -40,18 +52,15 @@ func (m Mask) race(s Serial, got *wire.Outcome) Verdict {
 	if health.Kind != "" && health.Rule == nil {
 		return health
 	}
-	allowed := [][]wire.Change{s[0].Both.Changes, s[1].Both.Changes}
 	var failed [2]bool
 	for i, reply := range got.Replies {
 		// The second response may differ and still mean success.
 		second := s[1-i].Both.Replies[0]
 		failed[i] = !m.claimsSuccess(s[i].First.Replies[0], reply) && !m.claimsSuccess(second, reply)
-		if failed[i] {
-			allowed = append(allowed, s[1-i].First.Changes)
-		}
 	}
-	if failed[0] && failed[1] {
-		allowed = append(allowed, nil)
+	var allowed [][]wire.Change
+	for _, order := range answer.Orders([]answer.Span{{Failed: failed[0]}, {Failed: failed[1]}}) {
+		allowed = append(allowed, s.changes(order))
 	}
 	changes := got.Changes
 	if failed[0] || failed[1] {
@@ -114,13 +123,13 @@ func spentTwice(s Serial, got *wire.Outcome) (spent []leaf) {
 		if c.Op != wire.Delete {
 			continue
 		}
-		for _, l := range minus(fieldLeaves(c.Old), fieldLeaves(c.Key)) {
+		for _, l := range answer.Minus(fieldLeaves(c.Old), fieldLeaves(c.Key)) {
 			stored[l.canonical()] = !l.isZero()
 		}
 	}
 	isStored := func(value string) bool { return stored[leaf{value: value}.canonical()] }
 	first := replyLeaves(got.Replies[0])
-	for _, l := range minus(first, minus(first, replyLeaves(got.Replies[1]))) {
+	for _, l := range answer.Minus(first, answer.Minus(first, replyLeaves(got.Replies[1]))) {
 		if isStored(l.value) || slices.ContainsFunc(strings.Fields(l.value), isStored) {
 			spent = append(spent, l)
 		}

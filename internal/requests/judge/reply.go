@@ -5,24 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
-var (
-	// verdictField matches the fields in which an API that always has status 200 reports an error.
-	verdictField = regexp.MustCompile(`(?i)^body\.(\w+\.)?(ok|success|healthy|status|result|ret|(ret|err|error|status)?_?(code|no|msg|message)|errors?)$`)
+// verdictField matches the fields in which an API that always has status 200 reports an error.
+var verdictField = regexp.MustCompile(`(?i)^body\.(\w+\.)?(ok|success|healthy|status|result|ret|(ret|err|error|status)?_?(code|no|msg|message)|errors?)$`)
 
-	// These match the fields whose meaning is plain without a comparison.
-	errorField   = regexp.MustCompile(`(?i)^body\.errors?($|[.\[])`)
-	successField = regexp.MustCompile(`(?i)^body\.(ok|success)$`)
-)
-
-// IsRefusal reports whether a request that is meant to write has had no effect, and its body reports
-// an error, as that of a GraphQL server does.
+// IsRefusal reports whether a request that is meant to write has had no effect, and its body reports an error.
 func IsRefusal(o *wire.Outcome) bool {
-	return !o.Safe && o.Unended == nil && !ChangesRows(o) && slices.ContainsFunc(replyLeaves(o.Replies[0]), func(l leaf) bool {
-		return errorField.MatchString(l.path) && !l.isZero() || successField.MatchString(l.path) && l.value == "false"
-	})
+	return !o.Safe && o.Unended == nil && !ChangesRows(o) && o.Replies[0].Last.ReportsError()
 }
 
 // claimsSuccess reports whether a reply says what the successful reply of a clean run says. Its data
@@ -32,7 +24,7 @@ func (m Mask) claimsSuccess(clean, got wire.Reply) bool {
 		return false
 	}
 	want := m.apply("", replyLeaves(clean))
-	other := minus(m.apply("", replyLeaves(got)), want)
+	other := answer.Minus(m.apply("", replyLeaves(got)), want)
 	if len(other) == 1 && other[0].value == "false" && strings.Count(other[0].path, ".") == 1 { // such as {"created": false}
 		return false
 	}
@@ -47,7 +39,7 @@ func (m Mask) claimsSuccess(clean, got wire.Reply) bool {
 
 // otherValues returns the values of a reply that the clean one lacks, and that are not zero.
 func (m Mask) otherValues(clean, got wire.Reply) []leaf {
-	return slices.DeleteFunc(minus(m.apply("", replyLeaves(got)), m.apply("", replyLeaves(clean))), leaf.isZero)
+	return slices.DeleteFunc(answer.Minus(m.apply("", replyLeaves(got)), m.apply("", replyLeaves(clean))), leaf.isZero)
 }
 
 func (m Mask) hasOtherValues(clean, got wire.Reply) bool { return len(m.otherValues(clean, got)) > 0 }
@@ -59,7 +51,7 @@ func (m Mask) lostData(clean, got *wire.Outcome) (d Difference) {
 		return d
 	}
 	want, have := m.apply("", replyLeaves(clean.Replies[0])), m.apply("", replyLeaves(got.Replies[0]))
-	return Difference{replyFacts(minus(want, have)), replyFacts(minus(have, want))}
+	return Difference{replyFacts(answer.Minus(want, have)), replyFacts(answer.Minus(have, want))}
 }
 
 // response is the operation of a fact about a response.

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/answer"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -58,7 +59,7 @@ func (s *suspicion) admitsLess() bool {
 		if c.Op != wire.Update {
 			continue
 		}
-		for _, l := range minus(fieldLeaves(c.Old), fieldLeaves(c.New)) {
+		for _, l := range answer.Minus(fieldLeaves(c.Old), fieldLeaves(c.New)) {
 			stale[l.canonical()] = true
 		}
 	}

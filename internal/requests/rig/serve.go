@@ -43,7 +43,12 @@ func (l *link) exchange(o *wire.Outcome) (c wire.Command) {
 func Serve(pkg string, programs launch.Programs) error {
 	l := &link{in: gob.NewDecoder(os.NewFile(wire.CommandFD, "commands")), out: gob.NewEncoder(os.NewFile(wire.OutcomeFD, "outcomes"))}
 	for c := l.exchange(nil); c.Setup != nil; {
-		c = runWorld(l, c.Setup, programs, service.Program{Package: pkg, Args: c.Setup.Args})
+		main := service.Program{Package: pkg, Args: c.Setup.Args}
+		if c.Plan != nil {
+			c = l.exchange(runPlan(l, c, programs, main))
+		} else {
+			c = runWorld(l, c.Setup, programs, main)
+		}
 	}
 	if errors.Is(l.err, io.EOF) {
 		return nil
@@ -51,13 +56,13 @@ func Serve(pkg string, programs launch.Programs) error {
 	return l.err
 }
 
+// evenInput is that of each world. Only its trials disturb it.
+var evenInput = trial.Input{Mode: trial.Mode{Schedule: "uniform", Stalls: trial.StallsUpTo(0)}, Once: true}
+
 // runWorld returns the first command that is no trial in this world.
 func runWorld(l *link, setup *wire.Setup, programs launch.Programs, main service.Program) (next wire.Command) {
 	r := new(rig)
-	how := trial.Request{
-		Input:  trial.Input{Mode: trial.Mode{Schedule: "uniform", Stalls: trial.StallsUpTo(0)}, Once: true},
-		Record: trial.Record{Statements: true},
-	}
+	how := trial.Request{Input: evenInput, Record: trial.Record{Statements: true}}
 	how.Hooks = trial.Hooks{
 		Starting: func(trial.Running) { *r = newRig(setup) }, // a world starts again after filling a cache
 		Visited:  r.visited, Wrote: r.wrote, Panicked: r.panicked, Recovered: r.panicked, Exiting: r.exiting,

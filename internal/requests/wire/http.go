@@ -2,7 +2,13 @@
 // in one direction, and outcomes in the other. The values are plain data.
 package wire
 
-import "net/http"
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/answer"
+)
 
 // A Request is an HTTP request without variables. It goes to the simulated service, whatever host
 // its URL names.
@@ -32,3 +38,23 @@ type Response struct {
 
 // OK reports whether the response has a status below 400.
 func (r Response) OK() bool { return r.Status > 0 && r.Status < http.StatusBadRequest }
+
+// ReportsError reports whether the body is a JSON object with an error, as that of a GraphQL server may be.
+func (r Response) ReportsError() bool {
+	isSet := func(value string) bool { return answer.IsPresent(value) && value != "0" && value != "false" }
+	for _, field := range answer.Parse(r.Body).Fields() {
+		switch strings.ToLower(field.Name) {
+		case "ok", "success":
+			if field.Value == "false" {
+				return true
+			}
+		case "error", "errors":
+			for _, values := range field.Values() {
+				if slices.ContainsFunc(values, isSet) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}

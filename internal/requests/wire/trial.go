@@ -15,11 +15,18 @@ const (
 	OutcomeFD = 4
 )
 
-// A Command has one of its fields set. The simulation responds to it with an [Outcome].
+// A Command has one of its fields set, except that a plan comes with a setup. The simulation responds to it
+// with an [Outcome].
 type Command struct {
 	Setup *Setup // ends the current world, and starts a new one
 	Trial *Trial
+	Plan  *Plan
+	Bound *Request // responds to a [Binding]; nil if it lacks a capture
 }
+
+// Pause is the virtual time between two requests. Times in whole seconds then differ, and most rate
+// limits are kept.
+const Pause = 1100 * time.Millisecond
 
 // A Setup describes a world.
 type Setup struct {
@@ -115,6 +122,11 @@ type Outcome struct {
 
 	Open int // connections of the service to SQL servers, apart from those of background jobs
 	Used int // those of them on which requests have sent statements
+
+	// These fields are for a plan. If Binding is set, the plan has not ended.
+	Binding  *Binding
+	Findings []Finding
+	Trials   int
 
 	Background  Background // with Learn: all that is known
 	Output      []string   // the last lines of the service
