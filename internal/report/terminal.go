@@ -140,7 +140,7 @@ func (r *Report) block(row block) block {
 	}
 	const leastRoom = 4
 	room := contextLines - len(r.Explanation) - strings.Count(r.detail(), "\n")
-	if r.Diagnosis == nil && room >= leastRoom {
+	if r.Diagnosis == nil && room >= leastRoom && r.Failures[0].Kind != event.WrongAnswer { // whose log is mostly of other runs
 		b.add(logTitle(r.Failures[0]), indent(tail(r.LogTail, room)))
 	}
 	b.add("", r.seedsLine())

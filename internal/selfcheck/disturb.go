@@ -209,7 +209,7 @@ func (e *experiment) loseResponse(request *track.Visit, _ *point.Verdict) {
 func lastChange(spots []spot) spot {
 	for _, s := range slices.Backward(spots) {
 		if s.op&(point.Changes&^point.Sync) != 0 {
-			s.fork = s.stack[:min(1, len(s.stack))]
+			s.blamed = s.stack
 			return s
 		}
 	}

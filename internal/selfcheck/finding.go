@@ -17,7 +17,7 @@ type Finding struct {
 	Origin
 	Kind    string // of the disturbance, such as "race"
 	Summary string // the disturbance, with its line
-	Stack   []event.Frame
+	Stack   []event.Frame // from the place outward
 
 	Before    []*Call
 	Disturbed []Made // the one with the spot first
@@ -56,7 +56,7 @@ func (e *experiment) finding(t *trial) Finding {
 	}
 	step := slices.MinFunc(t.wrong, func(a, b int) int { return agreeing(a) - agreeing(b) })
 	f := Finding{
-		Origin: t.origin(), Kind: t.kind.name, Summary: e.describeTrial(t), Stack: t.stack,
+		Origin: t.origin(), Kind: t.kind.name, Summary: e.describeTrial(t), Stack: t.blamed,
 		Before: e.calls[len(e.Setup):e.from], Call: e.calls[step],
 	}
 	for _, disturbed := range e.disturbed(t.step) {
@@ -179,7 +179,7 @@ func (f Finding) Failure() event.Failure {
 		add("differs:", f.Path)
 	}
 	if f.Stack != nil {
-		add("stack:", report.CallChain(ownPart(f.Stack), stackFrames))
+		add("stack:", report.CallChain(f.Stack, stackFrames))
 	}
 	return event.Failure{
 		Kind: event.WrongAnswer, Place: f.Place, Name: f.Point, Stack: f.Stack, Disturbance: f.Kind, Text: "wrong answer",

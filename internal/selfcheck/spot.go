@@ -32,6 +32,9 @@ type spot struct {
 	// fork is the outer part of the stack, down to the first frame in which it differs from that of the spot
 	// before. Between two operations that belong together, the shortest fork ends in the function that makes both.
 	fork []event.Frame
+
+	// blamed is the part of the fork from its innermost line in the service's own code on, if it has one.
+	blamed []event.Frame
 }
 
 // keyOf returns the key of a visit at a line, a file or a request to another host.
@@ -123,6 +126,7 @@ func newSpot(k key, nth int, v *track.Visit, earlier []spot) spot {
 			break
 		}
 	}
+	s.blamed = ownPart(s.fork)
 	return s
 }
 
@@ -135,10 +139,9 @@ func forkOf(stack, previous []event.Frame) []event.Frame {
 	return stack
 }
 
-// place returns the line that a finding at the spot is about: the end of its fork in the service's own code.
-func (s *spot) place() event.Frame { return event.Innermost(ownPart(s.fork)) }
+// place returns the line that a finding at the spot is about.
+func (s *spot) place() event.Frame { return event.Innermost(s.blamed) }
 
-// ownPart returns a stack from its innermost line of the service's own code on, if it has one.
 func ownPart(stack []event.Frame) []event.Frame { return stack[max(0, event.OwnFrame(stack)):] }
 
 // String returns a text such as "main.go:71" or "it writes /data/log (main.go:71)".

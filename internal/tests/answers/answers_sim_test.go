@@ -1,0 +1,160 @@
+//go:build dst
+
+// Package answers tests package selfspec on four small services, each of which is correct unless it is
+// given a variant.
+package answers
+
+import (
+	"cmp"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/httpcall"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/selfspec"
+)
+
+const address = "http://server:8080"
+
+func serve(h http.Handler) error { return http.ListenAndServe(":8080", h) } //nolint:gosec // it is simulated
+
+func send(method, path, body string) func(*selfspec.Call) (any, error) {
+	return func(c *selfspec.Call) (any, error) { return httpcall.Do(c, method, address+path, body) }
+}
+
+// A subject is a variant of a service, with an edit of its list.
+type subject struct {
+	service, variant string
+	edit             func(*selfspec.Service) // or nil
+}
+
+func (s subject) body(w *dst.World) {
+	calls := map[string]func(*dst.World, string) *selfspec.Service{
+		"ledger": ledgerCalls, "notes": notesCalls, "leases": leasesCalls, "shop": shopCalls,
+	}
+	service := calls[s.service](w, s.variant)
+	if s.edit != nil {
+		s.edit(service)
+	}
+	service.Check(w)
+}
+
+func (s subject) run(t *testing.T, opts ...dst.Option) {
+	t.Run(s.service+" "+cmp.Or(s.variant, "as it is"), func(t *testing.T) {
+		_, err := installed.Find("redis-server", "valkey-server")
+		if s.service == "shop" && (err != nil || testing.Short()) {
+			t.Skip("needs Redis")
+		}
+		dst.Run(t, s.body, opts...)
+	})
+}
+
+func notDurable(s *selfspec.Service) { s.Durable = false }
+
+func TestCorrectServicesPass(t *testing.T) {
+	seeds := 40
+	if testing.Short() {
+		seeds = 6
+	}
+	for _, s := range []subject{
+		{service: "ledger"}, {service: "notes"}, {service: "leases"}, {service: "shop"},
+		{"ledger", "exits on an error", nil},
+		{"ledger", "no sync", notDurable},
+		{"ledger", "write behind", notDurable},
+		{"ledger", "two steps", func(s *selfspec.Service) { s.NotAtomic = []string{"move"} }},
+		{"ledger", "lost update", func(s *selfspec.Service) { s.Harmless = []string{"Body.ann", "bob"}; s.NotAtomic = []string{"move"} }},
+	} {
+		s.run(t, dst.Seeds(seeds))
+	}
+}
+
+func TestBugsFail(t *testing.T) {
+	for _, c := range []struct {
+		subject
+		after string
+	}{
+		{subject{"ledger", "lost update", nil}, "race"},
+		{subject{"ledger", "two steps", nil}, "crash"},
+		{subject{"ledger", "two steps", nil}, "race"},
+		{subject{"ledger", "ignores errors", nil}, "disk error"},
+		{subject{"ledger", "no sync", nil}, "power loss"},
+		{subject{"ledger", "write behind", nil}, "power loss"},
+		{subject{"notes", "in place", nil}, "crash|disk error"},
+		{subject{"notes", "stale cache", nil}, "race"},
+		{subject{"leases", "check then act", nil}, "race"},
+		{subject{"leases", "lock order", nil}, "race"},
+		{subject{"shop", "two commands", nil}, "crash|failed request|lost response"},
+		{subject{"shop", "retries", nil}, "lost response"},
+		{subject{"shop", "reads zero", nil}, "failed request|lost response"},
+	} {
+		others := dst.KnownFailure("has a wrong answer after a (" + otherKinds(c.after) + ")$")
+		c.run(t, dst.Seeds(300), dst.ExpectFailure("has a wrong answer after a ("+c.after+")"), others)
+	}
+}
+
+// otherKinds returns a pattern for the disturbances that another one does not match.
+func otherKinds(pattern string) string {
+	var others []string
+	for _, kind := range []string{"race", "crash", "disk error", "disk error and a restart", "power loss", "failed request", "lost response"} {
+		if !regexp.MustCompile(pattern).MatchString(kind) {
+			others = append(others, kind)
+		}
+	}
+	return strings.Join(others, "|")
+}
+
+func TestSeedsRepeat(t *testing.T) {
+	for _, service := range []string{"ledger", "notes", "leases", "shop"} {
+		subject{service: service}.run(t, dst.Seeds(2), dst.Twice())
+	}
+}
+
+func TestChild(t *testing.T) { child.Main(t) }
+
+func init() {
+	for name, s := range map[string]subject{
+		"lost update": {"ledger", "lost update", nil},
+		"refused":     {"ledger", "", func(s *selfspec.Service) { s.Write("withdraw", send("POST", "/deposit/eve/-1", "")) }},
+		"needs typo": {"notes", "", func(s *selfspec.Service) {
+			s.Read("peek", func(c *selfspec.Call) (any, error) { return c.Answer("craete a"), nil })
+		}},
+		"twice":     {"ledger", "", func(s *selfspec.Service) { s.Read("balances", send("GET", "/balances", "")) }},
+		"no such":   {"ledger", "", func(s *selfspec.Service) { s.NotAtomic = []string{"mov"} }},
+		"no server": {"ledger", "", func(s *selfspec.Service) { s.Host = nil }},
+	} {
+		child.Tests[name] = func(t *testing.T) { dst.Run(t, s.body) }
+	}
+}
+
+func TestMistakesOfTheList(t *testing.T) {
+	for name, want := range map[string]string{
+		"refused":    "withdraw: error: POST http://server:8080/deposit/eve/-1: 400 Bad Request: overdrawn",
+		"needs typo": `peek: not made for lack of an answer of "craete a"`,
+		"twice":      `found "balances" twice`,
+		"no such":    `in NotAtomic, found "mov"`,
+		"no server":  "expected a Host with a main",
+	} {
+		child.Run(t, name, "-dst.seeds=1").Has(t, want)
+	}
+}
+
+func TestReport(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes a failure")
+	}
+	dir := t.TempDir()
+	r := child.RunIn(t, dir, "lost update", []string{"DST_SHRINK="}, "-dst.seeds=40")
+	r.Has(t, "ledger_sim_test.go:72: balances has a wrong answer after a race", "is held before ledger_sim_test.go:72, during ",
+		"found:     balances → ", "expected:  ", "faults: requires race")
+	r.HasNot(t, "before:", "seeds  minimized") // it needs no earlier write, and all pairs of calls share a row
+	saved, err := os.ReadDir(dir + "/testdata/dst/TestChild")
+	if err != nil || len(saved) != 1 {
+		t.Fatalf("expected one saved failure, found %v, %v", saved, err)
+	}
+	child.RunIn(t, dir, "lost update", nil, "-dst.seeds=kept").Has(t, "balances has a wrong answer after a race")
+}
