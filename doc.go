@@ -44,7 +44,8 @@
 //
 // Package [github.com/dstkit/dst/oracle] checks the responses and the stored data. For a replicated
 // service, package [github.com/dstkit/dst/cluster] supplies the hosts, clients, faults and oracles.
-// Package [github.com/dstkit/dst/autocall] generates the operations from a Go client.
+// Package [github.com/dstkit/dst/autocall] generates the operations from a Go client, and package
+// [github.com/dstkit/dst/selfspec] finds wrong answers without an oracle.
 //
 // # Running
 //
