@@ -44,7 +44,7 @@ func Observe(run *event.Run, failure event.Failure) *report.Account {
 
 // facts returns the state at the failure, and the way of its values. Those that are linked to it come first.
 func (s *scene) facts() []report.Fact {
-	if s.failure.Kind == event.WrongAnswer { // most events belong to the other runs of its service
+	if s.failure.Kind == event.WrongAnswer { // its own detail says more
 		return nil
 	}
 	hosts, exits := s.hostFacts()

@@ -16,6 +16,7 @@ type experiment struct {
 	from, to int     // the steps that are disturbed
 
 	references []*reference
+	confirmed  []*trial // with a wrong answer at a reported origin
 }
 
 func (l *Lab) newExperiment(p Plan) *experiment {

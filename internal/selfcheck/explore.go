@@ -23,7 +23,8 @@ func (l *Lab) Explore(calls []*Call) error {
 	isWrite := func(c *Call) bool { return !c.IsRead }
 	isRead := func(c *Call) bool { return c.IsRead }
 	atomic := filter(calls, func(c *Call) bool { return !c.NotAtomic })
-	main := slices.MinFunc(filter(calls, isWrite), l.byRank("main"))
+	writes := filter(calls, isWrite)
+	main := writes[l.world.Sched.Seed()%uint64(len(writes))] // in turn, so that a short sweep misses none
 	isMain := func(c *Call) bool { return c == main }
 	near := func(slot string, suits func(*Call) bool) []func(*Call) bool {
 		return []func(*Call) bool{suits, l.sharesWord(slot, main, calls)}
@@ -58,7 +59,10 @@ func (l *Lab) Explore(calls []*Call) error {
 // pick returns the call for the nth place of a role, or nothing if minimization has emptied that place. The
 // preferences only rank the calls, so a saved failure gets its own even if the list has changed.
 func (l *Lab) pick(role string, nth uint64, calls []*Call, preferences ...func(*Call) bool) []*Call {
-	ranked := slices.SortedFunc(slices.Values(calls), l.byRank(fmt.Sprint(role, nth)))
+	ranked := slices.SortedFunc(slices.Values(calls), func(a, b *Call) int {
+		place := fmt.Sprint(role, nth)
+		return cmp.Compare(l.hash(place, a.Name), l.hash(place, b.Name))
+	})
 	for _, prefers := range slices.Backward(preferences) {
 		ranked = slices.Concat(filter(ranked, prefers), filter(ranked, func(c *Call) bool { return !prefers(c) }))
 	}
@@ -68,10 +72,6 @@ func (l *Lab) pick(role string, nth uint64, calls []*Call, preferences ...func(*
 		}
 	}
 	return nil
-}
-
-func (l *Lab) byRank(slot string) func(a, b *Call) int {
-	return func(a, b *Call) int { return cmp.Compare(l.hash(slot, a.Name), l.hash(slot, b.Name)) }
 }
 
 // sharesWord selects the calls that probably touch the same data as main: those with one word of its name.
@@ -111,7 +111,7 @@ func (l *Lab) checkCalls(calls []*Call) error {
 	if len(failures) == 0 || l.isOver() {
 		return nil
 	}
-	l.doing = nil
+	l.world.Run.Calls = nil
 	var lines []string
 	for _, c := range slices.SortedFunc(maps.Keys(failures), func(a, b *Call) int { return slices.Index(all, a) - slices.Index(all, b) }) {
 		lines = append(lines, fmt.Sprintf("%s: %s", c.Name, text.OneLine(failures[c])))

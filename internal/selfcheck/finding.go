@@ -31,7 +31,7 @@ type Finding struct {
 // An Origin is the faulty point of a finding.
 type Origin struct {
 	Place event.Frame
-	Point string // stands for the place if the service has no source lines there
+	Point string // a power loss, whose bugs are not those of other kinds; or what stands for a missing place
 }
 
 // A Made is a call with its result.
@@ -41,10 +41,14 @@ type Made struct {
 }
 
 func (t *trial) origin() Origin {
-	if place := t.place(); place.File != "" {
-		return Origin{Place: place}
+	o := Origin{Place: t.place()}
+	switch {
+	case t.kind == powerLoss:
+		o.Point = powerLoss.name
+	case o.Place.File == "":
+		o.Point = t.what
 	}
-	return Origin{Point: cmp.Or(t.what, t.kind.name)}
+	return o
 }
 
 // finding describes the latest run of a trial. Of its wrong answers, it shows the one that the fewest orders give.

@@ -35,7 +35,6 @@ type Lab struct {
 	disks []*simfs.Snapshot
 
 	watch    func(*track.Visit, *point.Verdict) // gets the visits of fault points, or is nil
-	doing    func() string                      // describes the current run, or is nil
 	masks    map[string]*mask                   // by the name of a call
 	asked    map[string]bool                    // the calls whose answers others use
 	reported []Origin
@@ -44,7 +43,7 @@ type Lab struct {
 // NewLab lets the hosts start, and saves their disks. Later boots then need not create keys or tables.
 func NewLab(s Service) *Lab {
 	l := &Lab{Service: s, masks: map[string]*mask{}, asked: map[string]bool{}}
-	l.world = world.NewLab(s.Host, l.Doing)
+	l.world = world.NewLab(s.Host)
 	l.points = l.world.Watch(l.visited)
 	isLeftAlone := func(h chaos.Host) bool { return !h.HasMain() || h == l.world.Service }
 	l.hosts = append(slices.DeleteFunc(l.world.Hosts(), isLeftAlone), l.world.Service)
@@ -61,10 +60,10 @@ func NewLab(s Service) *Lab {
 // Doing describes the calls and the disturbance of the current run. After a failure other than a wrong
 // answer there is no further run, so that is the one that has failed.
 func (l *Lab) Doing() string {
-	if l.doing == nil {
+	if l.world.Run.Calls == nil {
 		return ""
 	}
-	return l.doing()
+	return l.world.Run.Calls()
 }
 
 // isOver reports whether the seed has such a failure.
@@ -81,7 +80,7 @@ func (l *Lab) reset(doing func() string) {
 	if l.isOver() {
 		return
 	}
-	l.doing = doing
+	*l.world.Run = world.LabRun{Began: l.now(), Calls: doing}
 	l.world.Logf("new run: %s", doing())
 	for i, h := range slices.Backward(l.hosts) {
 		l.world.Halt(h)

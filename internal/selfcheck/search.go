@@ -106,19 +106,26 @@ func (e *experiment) search(trials []*trial) {
 		}
 	}
 	if !e.isOver() {
-		e.doing = nil
+		e.world.Run.Calls = nil
 	}
 }
 
 func (e *experiment) try(trials []*trial) {
 	for _, t := range trials {
-		if e.isWrong(t) {
+		if e.isWrong(t) && !slices.ContainsFunc(e.confirmed, func(c *trial) bool { return e.looksAlike(t, c) }) {
 			e.confirm(e.locate(t))
 		}
 	}
 }
 
-// isWrong runs a trial, unless it has run.
+// looksAlike reports whether a trial has the wrong answer of an earlier one, and so probably its cause.
+func (e *experiment) looksAlike(t, earlier *trial) bool {
+	step := earlier.wrong[0]
+	sameBugs := (t.kind == powerLoss) == (earlier.kind == powerLoss)
+	return sameBugs && slices.Contains(t.wrong, step) && e.text(t.run.outcomes[step]) == e.text(earlier.run.outcomes[step])
+}
+
+// isWrong runs a trial, unless it has run, and reports whether it has a wrong answer.
 func (e *experiment) isWrong(t *trial) bool {
 	if t.run == nil && !e.isOver() {
 		e.Tried++
@@ -128,25 +135,59 @@ func (e *experiment) isWrong(t *trial) bool {
 	return t.wrong != nil
 }
 
-// locate returns the trial that stands for a wrong one. A bug leaves a window between two operations, and a
-// disturbance anywhere in it shows the bug. Whichever calls have led there, the window has the same last spot
-// with the shortest fork.
+// locate returns the trial that stands for a wrong one.
 func (e *experiment) locate(t *trial) *trial {
-	i := slices.Index(t.series, t)
-	if i < 0 {
+	switch {
+	case t.kind == powerLoss:
 		return t
+	case e.ignoresError(t):
+		return e.locateIgnored(t)
 	}
-	later := t.series[i+1:]
-	earlier := slices.Clone(t.series[:i])
-	slices.Reverse(earlier)
+	return e.locateWindow(t)
+}
+
+// locateWindow is for a bug that leaves a window between two operations, so that a disturbance anywhere in it
+// shows the bug. Whichever calls have led there, the window has the same last spot with the shortest fork.
+func (e *experiment) locateWindow(t *trial) *trial {
+	earlier, later := t.neighbors()
 	isShorter := func(u *trial) bool { return len(u.fork) < len(t.fork) }
 	isNoLonger := func(u *trial) bool { return len(u.fork) <= len(t.fork) && u.place() != t.place() }
 	for _, next := range []*trial{first(later, isShorter), first(earlier, isShorter), first(later, isNoLonger)} {
-		if next != nil && e.isWrong(next) {
-			return e.locate(next)
+		if next != nil && e.isWrong(next) && !e.ignoresError(next) {
+			return e.locateWindow(next)
 		}
 	}
 	return t
+}
+
+// locateIgnored blames the innermost line that leads to all neighboring operations whose errors the call ignores.
+func (e *experiment) locateIgnored(t *trial) *trial {
+	common := t.stack
+	earlier, later := t.neighbors()
+	for _, side := range [][]*trial{earlier, later} {
+		for _, u := range side {
+			if u.goroutine != t.goroutine || !e.ignoresError(u) {
+				break
+			}
+			common = common[len(common)-sharedFrames(common, u.stack):]
+		}
+	}
+	t.blamed = ownPart(common)
+	return t
+}
+
+// ignoresError runs a trial, unless it has run, and reports whether its call succeeds in spite of an error.
+func (e *experiment) ignoresError(t *trial) bool {
+	e.isWrong(t)
+	return t.kind.isError && t.run != nil && t.run.isHit && !t.run.outcomes[t.step].failed()
+}
+
+// neighbors returns the other trials of a series, the nearest first.
+func (t *trial) neighbors() (earlier, later []*trial) {
+	i := slices.Index(t.series, t)
+	earlier = slices.Clone(t.series[:i])
+	slices.Reverse(earlier)
+	return earlier, t.series[i+1:]
 }
 
 func first(list []*trial, wanted func(*trial) bool) *trial {
@@ -160,6 +201,7 @@ func first(list []*trial, wanted func(*trial) bool) *trial {
 // confirm repeats a trial, and reports it if one answer is wrong each time.
 func (e *experiment) confirm(t *trial) {
 	if slices.Contains(e.reported, t.origin()) {
+		e.confirmed = append(e.confirmed, t)
 		return
 	}
 	runs := fewRuns
@@ -173,7 +215,7 @@ func (e *experiment) confirm(t *trial) {
 		}
 		runs = manyRuns
 	}
+	e.confirmed = append(e.confirmed, t)
 	e.reported = append(e.reported, t.origin())
 	e.Found(e.finding(t))
-	e.sleep(e.Pause) // so that the log up to the failure ends with this run
 }

@@ -122,7 +122,7 @@ func newSpot(k key, nth int, v *track.Visit, earlier []spot) spot {
 	s.fork = ownPart(s.stack)
 	for _, previous := range slices.Backward(earlier) {
 		if previous.goroutine == s.goroutine {
-			s.fork = forkOf(s.stack, previous.stack)
+			s.fork = s.stack[max(0, len(s.stack)-sharedFrames(s.stack, previous.stack)-1):]
 			break
 		}
 	}
@@ -130,13 +130,12 @@ func newSpot(k key, nth int, v *track.Visit, earlier []spot) spot {
 	return s
 }
 
-func forkOf(stack, previous []event.Frame) []event.Frame {
-	for depth := 1; depth < len(stack); depth++ {
-		if depth > len(previous) || stack[len(stack)-depth] != previous[len(previous)-depth] {
-			return stack[len(stack)-depth:]
-		}
+// sharedFrames returns how many outer frames two stacks have in common.
+func sharedFrames(a, b []event.Frame) (n int) {
+	for n < min(len(a), len(b)) && a[len(a)-1-n] == b[len(b)-1-n] {
+		n++
 	}
-	return stack
+	return n
 }
 
 // place returns the line that a finding at the spot is about.

@@ -2,6 +2,7 @@ package world
 
 import (
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -17,6 +18,7 @@ type Lab struct {
 	adapter
 	Sched *sched.World
 	Work  *trial.Work
+	Run   *LabRun
 
 	Service   chaos.Host
 	Thorough  bool // the test does not accept operations that never succeed
@@ -25,19 +27,32 @@ type Lab struct {
 	host *Host
 }
 
-// NewLab returns the lab for the service on a host. If the seed fails, its report has the result of doing,
-// unless that is empty.
-func NewLab(h *Host, doing func() string) Lab {
+// A LabRun describes the latest run of a lab.
+type LabRun struct {
+	Began time.Duration
+	Calls func() string // for the report of a failure; nil once the lab has found nothing wrong with the run
+}
+
+// NewLab returns the lab for the service on a host.
+func NewLab(h *Host) Lab {
 	w := h.w
-	w.doing = doing
 	return Lab{
-		adapter: adapter{w}, Sched: w.sw, Work: &w.out.Work, Service: chaosHost{h.m, h}, host: h,
+		adapter: adapter{w}, Sched: w.sw, Work: &w.out.Work, Run: &w.lab, Service: chaosHost{h.m, h}, host: h,
 		Thorough: !w.config.Missed, FaultFree: w.request.Terms.FaultFree,
 	}
 }
 
 // Fail records a failure, and lets the run go on. It is called in kernel context.
-func (w *World) Fail(f event.Failure) { w.status.fail(f) }
+//
+// The events of a first wrong answer are those of the lab's latest run. The others would only bury them.
+func (w *World) Fail(f event.Failure) {
+	isFirst := !w.status.failed
+	w.status.fail(f)
+	if r := w.recorder; r != nil && isFirst && w.status.failed && f.Kind == event.WrongAnswer {
+		r.Run.Events = slices.DeleteFunc(r.Run.Events, func(e *event.Event) bool { return e.At < w.lab.Began })
+		r.Stop()
+	}
+}
 
 // HasMain reports whether the host runs a program. It is called in kernel context.
 func (h *Host) HasMain() bool { return h.main != nil }
@@ -85,7 +100,7 @@ func (l Lab) HasOtherFailure() bool {
 
 // noteLab says in which run of a lab the seed has failed.
 func (w *World) noteLab() {
-	if w.doing != nil && w.doing() != "" {
-		w.out.Note("calls: " + w.doing())
+	if w.lab.Calls != nil {
+		w.out.Note("calls: " + w.lab.Calls())
 	}
 }

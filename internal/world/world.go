@@ -48,8 +48,8 @@ type World struct {
 	faults    faults
 	waits     waits
 	helpers   helpers
-	generated *calls.Run       // nil without a workload of package autocall
-	doing     func() string    // of a [Lab], or nil
+	generated *calls.Run // nil without a workload of package autocall
+	lab       LabRun
 	recorder  *record.Recorder // nil unless events were requested
 
 	// These parts judge the run.
