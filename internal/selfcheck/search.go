@@ -90,7 +90,8 @@ func (e *experiment) groupsOf(trials []*trial) (groups []*group) {
 // search runs a sample of some trials.
 func (e *experiment) search(trials []*trial) {
 	groups := e.groupsOf(trials)
-	slices.SortFunc(groups, func(a, b *group) int { return cmp.Compare(e.hash(a.name), e.hash(b.name)) })
+	rank := func(g *group) uint64 { return e.hash(g.name) >> 32 * uint64(len(g.trials)) } // a large group would take all
+	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Compare(rank(a), rank(b)) })
 	left := e.Trials
 	for _, g := range filter(groups, func(g *group) bool { return !g.isRest }) {
 		if left > 0 && e.keeps(g.name, 1) {

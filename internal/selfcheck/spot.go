@@ -119,15 +119,23 @@ func newSpot(k key, nth int, v *track.Visit, earlier []spot) spot {
 	if v.Op == point.Send {
 		s.what += " to " + v.Peer
 	}
-	s.fork = ownPart(s.stack)
-	for _, previous := range slices.Backward(earlier) {
-		if previous.goroutine == s.goroutine {
-			s.fork = s.stack[max(0, len(s.stack)-sharedFrames(s.stack, previous.stack)-1):]
-			break
-		}
-	}
+	s.fork = s.forkAfter(earlier)
 	s.blamed = ownPart(s.fork)
 	return s
+}
+
+func (s *spot) forkAfter(earlier []spot) []event.Frame {
+	for _, previous := range slices.Backward(earlier) {
+		if previous.goroutine == s.goroutine {
+			return s.stack[max(0, len(s.stack)-sharedFrames(s.stack, previous.stack)-1):]
+		}
+	}
+	for i, frame := range slices.Backward(s.stack) {
+		if earlier != nil && frame.InMainModule() { // the call has started this goroutine
+			return s.stack[i:]
+		}
+	}
+	return ownPart(s.stack)
 }
 
 // sharedFrames returns how many outer frames two stacks have in common.

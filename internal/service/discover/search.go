@@ -57,6 +57,11 @@ type Search struct {
 // The user's requests are edited often and seldom reveal a need. So Run first searches without
 // them, in runs that a Simulation can cache, and then checks the result with them.
 func (s *Search) Run(d service.Description) (*Observation, error) {
+	for _, server := range d.Servers {
+		if server.Program != "" {
+			s.given = append(s.given, server.Host)
+		}
+	}
 	o := s.complete(d, nil)
 	connectsOnDemand := o.Serves() && len(o.Plan.Servers) == 0
 	if connectsOnDemand && s.Requests != nil { // most edits leave the first request as it is
