@@ -11,6 +11,7 @@ package simredis
 import (
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/rows"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -68,7 +70,21 @@ func Start(w *dst.World, name string, opts Options) *Server {
 	}
 	s := &Server{w.Host(name), w, c}
 	s.boot("")
+	s.offerCopies()
 	return s
+}
+
+// offerCopies lets a tool save and restore the keys. Ten periodic tasks a second would then be most of its cost.
+func (s *Server) offerCopies() {
+	keys := &rows.Redis{Host: s.Host, Port: s.port}
+	if s.password != "" {
+		keys.Password = strconv.Quote(s.password)
+	}
+	save := func() error {
+		server.Do(s.Host, func() { s.call([]string{"CONFIG SET hz 1"}) })
+		return keys.Save()
+	}
+	server.SaveWith(s.Host, save, keys.Restore)
 }
 
 // newConfig reads the real machine. It does so in kernel context, where that takes no part in the run.

@@ -29,7 +29,7 @@ var huntFlags = []dialect.Flag{
 	{Name: "duplicates", Usage: "with -faults: also report the tests that fail when a datagram arrives twice"},
 	{Name: "fault", Example: "12:lost", Usage: "run only this fault of a finding, and print the test's output and whole stacks"},
 	{Name: "record", Example: "FILE", Usage: "run each test once, and write its HTTP requests to a new file for -requests"},
-	{Name: "requests", Example: "FILE", Usage: "hunt in a web service instead: send it the requests of a .http file, with SQL faults and concurrently"},
+	{Name: "requests", Example: "FILE", Usage: "hunt in a web service instead: send it the requests of a .http file, with faults and concurrently"},
 	{Name: "fail-on", Example: "low", Usage: "with -requests: fail from this priority up: high, medium, low or warning"},
 	{Name: "trial", Example: "3:lost:2", Usage: "run only this trial of a finding, and print whole statements and stacks"},
 	{Name: "seed", Example: "42", Usage: "run only this seed, and print the test's output and the full diagnosis"},

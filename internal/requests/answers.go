@@ -98,12 +98,15 @@ func (h *Hunt) plans() (plans []Trial) {
 	return slices.DeleteFunc(slices.Concat(rounds...), func(t Trial) bool { return h.Only != nil && t != *h.Only })
 }
 
-// neighbors returns the requests with which a write races, starting with itself. Those that share most words
+// neighbors returns the requests with which one races, starting with itself. Those that share most words
 // with it probably touch the same data.
 func (h *Hunt) neighbors(r *Request) (list []*Request) {
 	const writes, reads = 6, 3
-	if r.IsRead() || r.NotAtomic {
+	switch {
+	case r.NotAtomic:
 		return nil
+	case r.IsRead(): // it may count its visits
+		return []*Request{r}
 	}
 	wordsOf := func(r *Request) []string {
 		return slices.Compact(slices.Sorted(slices.Values(text.Words(r.sent.URL + " " + string(r.sent.Body)))))

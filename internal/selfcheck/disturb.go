@@ -17,21 +17,30 @@ type kind struct {
 	name    string
 	format  string   // of a sentence about the call and the spot
 	ops     point.Op // of its spots
-	isError bool     // the service gets an error, and its process may go on
+	isRace  bool
+	isError bool // the service gets an error, and its process may go on
+	restart bool // the service is then restarted, since its memory may hide what is wrong on its disk
 }
 
 var (
-	race      = &kind{name: "race", ops: point.Run | point.Changes | point.Send, format: "%s is held before %v"}
+	race      = &kind{name: "race", ops: point.Run | point.Changes | point.Send, isRace: true, format: "%s is held before %v"}
 	crash     = &kind{name: "crash", ops: point.Changes&^point.Sync | point.Send, format: "during %s, the service crashes before %v"}
-	powerLoss = &kind{name: "power loss", format: "after the answer to %s, the service loses power%v"}
+	powerLoss = &kind{name: "power loss", format: "after the answer to %s, the service loses power; %v"}
 
-	diskError = &kind{name: "disk error", ops: point.Changes | point.Read, isError: true, format: "during %s, the service gets EIO when %v"}
-	// Until a service restarts, its memory may hide what is wrong on its disk.
-	lastingDiskError = &kind{name: "disk error and a restart", ops: point.Changes, isError: true, format: diskError.format + ", and then restarts"}
-
+	diskError    = &kind{name: "disk error", ops: point.Changes | point.Read, isError: true, format: "during %s, the service gets EIO when %v"}
 	outage       = &kind{name: "failed request", ops: point.Send, isError: true, format: "during %s, the service's connections fail from the moment that %v"}
 	lostResponse = &kind{name: "lost response", ops: point.Send, isError: true, format: "during %s, the response is lost when %v"}
+
+	lastingRace      = race.withRestart()
+	lastingDiskError = diskError.withRestart()
 )
+
+func (k kind) withRestart() *kind {
+	k.name += " and a restart"
+	k.ops &^= point.Read
+	k.restart = true
+	return &k
+}
 
 // A trial is a disturbance of one step.
 type trial struct {
@@ -62,8 +71,8 @@ func (e *experiment) disturb(t *trial) *run {
 	r := &run{trial: t}
 	e.play(r, e.describeTrial(t), func() {
 		switch t.kind {
-		case race:
-			e.race(r)
+		case race, lastingRace:
+			e.overtake(r)
 		case crash:
 			e.crash(r)
 		case powerLoss:
@@ -74,6 +83,10 @@ func (e *experiment) disturb(t *trial) *run {
 			e.withError(r, e.beginOutage)
 		case lostResponse:
 			e.withError(r, e.loseResponse)
+		}
+		if t.kind.restart && r.isHit && r.restart == noRestart {
+			r.restart = stopped
+			e.reboot(stopped)
 		}
 	})
 	if r.isHit {
@@ -111,9 +124,9 @@ func (e *experiment) hold(r *run, meanwhile func()) {
 	release()
 }
 
-// race runs the other disturbed calls while one is held. If one of them has to wait for it, they overlap by
+// overtake runs the other disturbed calls while one is held. If one of them has to wait for it, they overlap by
 // chance afterward, and a wrong answer would be blamed on the wrong spot. So then only a hang counts.
-func (e *experiment) race(r *run) {
+func (e *experiment) overtake(r *run) {
 	steps := e.disturbed(r.trial.step)
 	usual := e.reference(steps, nil, noRestart).runs[0].outcomes
 	overtook := true
@@ -152,6 +165,8 @@ func (e *experiment) crash(r *run) {
 func (e *experiment) losePower(r *run) {
 	e.world.Service.Disk().SyncAll()
 	e.finish(e.beginStep(r, r.trial.step))
+	e.world.Halt(e.world.Service) // or else a client would find its connection broken only in the next read
+	e.pause(r)
 	server.Blocking(e.world.LoseUnsynced)
 	r.isHit = true
 	e.start(e.world.Service)
@@ -163,13 +178,9 @@ func (e *experiment) withError(r *run, inject func(*track.Visit, *point.Verdict)
 	e.finish(e.beginAt(r, inject))
 	e.endWatch()
 	e.pause(r)
-	switch {
-	case !e.world.Service.Running() || e.world.Boots() > boots:
+	if !e.world.Service.Running() || e.world.Boots() > boots {
 		r.restart = killed
 		e.start(e.world.Service)
-	case r.trial.kind == lastingDiskError:
-		r.restart = stopped
-		e.reboot(stopped)
 	}
 }
 

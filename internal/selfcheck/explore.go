@@ -42,7 +42,7 @@ func (l *Lab) Explore(calls []*Call) error {
 		p.Disturbed = append(p.Disturbed, l.pick("racing call", 3, atomic, near("third", rivals[third])...)...)
 	}
 	if len(p.Disturbed) > 1 {
-		l.Race(p)
+		l.race(p, []*kind{race, race, race, lastingRace}[l.hash("restart")%4])
 	}
 
 	victim := isMain

@@ -15,8 +15,8 @@ import (
 // A Finding is a trial with a wrong answer.
 type Finding struct {
 	Origin
-	Kind    string // of the disturbance, such as "race"
-	Summary string // the disturbance, with its line
+	Kind    string        // of the disturbance, such as "race"
+	Summary string        // the disturbance, with its line
 	Stack   []event.Frame // from the place outward
 
 	Before    []*Call
@@ -24,8 +24,8 @@ type Finding struct {
 
 	Call     *Call    // that has the wrong answer
 	Path     string   // of a value in it that is wrong, or ""
-	Found    string   // the part of the answer that differs
-	Expected []string // for each sequential order: that order, and what it gives
+	Found    []string // the part of that answer that differs, and of any other that Expected has
+	Expected []string // for each sequential order: an answer with which it contradicts the trial
 }
 
 // An Origin is the faulty point of a finding.
@@ -38,6 +38,7 @@ type Origin struct {
 type Made struct {
 	*Call
 	Result
+	Label string // see [experiment.label]
 }
 
 func (t *trial) origin() Origin {
@@ -64,55 +65,67 @@ func (e *experiment) finding(t *trial) Finding {
 		Before: e.calls[len(e.Setup):e.from], Call: e.calls[step],
 	}
 	for _, disturbed := range e.disturbed(t.step) {
-		f.Disturbed = append(f.Disturbed, Made{e.calls[disturbed], r.outcomes[disturbed].Result})
+		f.Disturbed = append(f.Disturbed, Made{e.calls[disturbed], r.outcomes[disturbed].Result, e.label(disturbed)})
 	}
 
-	outcomes := []*outcome{r.outcomes[step]}
-	for _, ref := range orders {
-		outcomes = append(outcomes, ref.runs[0].outcomes[step])
-	}
-	texts := e.contrast(outcomes...)
-	f.Found = texts[0]
-	for i, ref := range orders {
-		gives := texts[1+i]
-		if wrong := e.differences(r, ref); wrong != nil && !slices.Contains(wrong, step) {
-			other := wrong[0]
-			pair := e.contrast(ref.runs[0].outcomes[other], r.outcomes[other])
-			gives = fmt.Sprintf("the same, but %s gives %s and not %s", e.calls[other].Name, pair[0], pair[1])
+	for _, shown := range slices.Concat([]int{step}, e.allSteps()) {
+		var contradicting []*reference
+		outcomes := []*outcome{r.outcomes[shown]}
+		orders = slices.DeleteFunc(orders, func(ref *reference) bool {
+			differs := slices.Contains(e.differences(r, ref), shown)
+			if differs {
+				contradicting = append(contradicting, ref)
+				outcomes = append(outcomes, ref.runs[0].outcomes[shown])
+			}
+			return differs
+		})
+		if contradicting == nil {
+			continue
 		}
-		line := e.describeOrder(ref) + " → " + gives
-		if !slices.Contains(f.Expected, line) { // a call may race with itself
-			f.Expected = append(f.Expected, line)
+		texts := e.contrast(outcomes)
+		f.Found = append(f.Found, e.label(shown)+" → "+texts[0])
+		for i, ref := range contradicting {
+			f.Expected = append(f.Expected, fmt.Sprintf("%s → %s  (%s)", e.label(shown), texts[1+i], e.describeOrder(ref)))
 		}
-	}
-
-	nearest := slices.MinFunc(orders, func(a, b *reference) int { return e.distance(r, a) - e.distance(r, b) })
-	got, want := r.outcomes[step], nearest.runs[0].outcomes[step]
-	if hasAnswer(got) && hasAnswer(want) {
-		f.Path = answer.Differs(e.maskOf(f.Call).Apply(got.Answer), e.maskOf(f.Call).Apply(want.Answer))
+		if shown == step && !slices.ContainsFunc(outcomes, (*outcome).failed) {
+			f.Path = answer.Changed(e.maskOf(f.Call).Apply(outcomes[0].Answer), e.maskOf(f.Call).Apply(outcomes[1].Answer))
+		}
 	}
 	return f
 }
 
-func hasAnswer(o *outcome) bool { return o != nil && !o.failed() }
+func (e *experiment) allSteps() (steps []int) {
+	for step := range e.calls {
+		steps = append(steps, step)
+	}
+	return steps
+}
 
-// contrast returns a text for each of some outcomes of a call, with what sets it apart. An absent one is nil.
-func (e *experiment) contrast(outcomes ...*outcome) (texts []string) {
+// label returns the name of a step. A call that races with itself also gets a number.
+func (e *experiment) label(step int) string {
+	isSame := func(c *Call) bool { return c == e.calls[step] }
+	if !e.isDisturbed(step) || len(filter(e.calls[e.from:e.to], isSame)) == 1 {
+		return e.calls[step].Name
+	}
+	return fmt.Sprintf("%s [%d]", e.calls[step].Name, len(filter(e.calls[e.from:step+1], isSame)))
+}
+
+// contrast returns a text for each of some outcomes of a call, with what sets it apart.
+func (e *experiment) contrast(outcomes []*outcome) (texts []string) {
 	var answers []answer.Node
-	for _, o := range filter(outcomes, hasAnswer) {
-		answers = append(answers, e.maskOf(o.call).Apply(o.Answer))
+	for _, o := range outcomes {
+		if !o.failed() {
+			answers = append(answers, e.maskOf(o.call).Apply(o.Answer))
+		}
 	}
 	answers = answer.Contrast(answers)
 	for _, o := range outcomes {
-		switch {
-		case o == nil:
-			texts = append(texts, "absent")
-		case o.failed():
+		if o.failed() {
 			texts = append(texts, brief(o.Error))
-		default:
-			texts = append(texts, brief(cmp.Or(answers[0].String(), `""`)))
-			answers = answers[1:]
+			continue
 		}
+		texts = append(texts, brief(strings.TrimPrefix(answers[0].Name+": "+cmp.Or(answers[0].String(), `""`), ": ")))
+		answers = answers[1:]
 	}
 	return texts
 }
@@ -121,7 +134,7 @@ func brief(s string) string { return text.Shorten(text.OneLine(s), 200) }
 
 func (e *experiment) namesOf(steps []int) (names []string) {
 	for _, step := range steps {
-		names = append(names, e.calls[step].Name)
+		names = append(names, e.label(step))
 	}
 	return names
 }
@@ -136,15 +149,19 @@ func (e *experiment) describeOrder(ref *reference) string {
 
 func (e *experiment) describeTrial(t *trial) string {
 	names := e.namesOf(e.disturbed(t.step))
+	at := t.spot.String()
 	switch {
-	case t.kind == race:
-		return fmt.Sprintf(race.format, names[0], &t.spot) + ", during " + strings.Join(names[1:], " and then ")
+	case t.kind.isRace:
+		at += ", during " + strings.Join(names[1:], " and then ")
 	case t.kind == powerLoss && t.what == "":
-		return fmt.Sprintf(powerLoss.format, names[0], "; the call has changed no file")
+		at = "the call has changed no file"
 	case t.kind == powerLoss:
-		return fmt.Sprintf(powerLoss.format, names[0], "; in the call's last change, "+t.spot.String())
+		at = "in the call's last change, " + at
 	}
-	return fmt.Sprintf(t.kind.format, names[0], &t.spot)
+	if t.kind.restart {
+		at += "; the service then restarts"
+	}
+	return fmt.Sprintf(t.kind.format, names[0], at)
 }
 
 func describeRun(before []*Call, middle string) string {
@@ -175,15 +192,15 @@ func (f Finding) Failure() event.Failure {
 	}
 	add("trial:", f.Summary)
 	for _, m := range f.Disturbed {
-		add("", m.Name+" → "+brief(cmp.Or(m.Error, "succeeds")))
+		add("", m.Label+" → "+brief(cmp.Or(m.Error, "succeeds")))
 	}
-	add("found:", f.Call.Name+" → "+f.Found)
+	add("found:", f.Found...)
 	add("expected:", f.Expected...)
 	if f.Path != "" {
 		add("differs:", f.Path)
 	}
-	if f.Stack != nil {
-		add("stack:", report.CallChain(f.Stack, stackFrames))
+	if len(f.Stack) > 0 {
+		add("stack:", report.CallChain(slices.Concat(f.Stack[:1], filter(f.Stack[1:], event.Frame.InMainModule)), stackFrames))
 	}
 	return event.Failure{
 		Kind: event.WrongAnswer, Place: f.Place, Name: f.Point, Stack: f.Stack, Disturbance: f.Kind, Text: "wrong answer",

@@ -12,7 +12,6 @@ import (
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/world"
 	"github.com/dstkit/dst/sched"
-	"github.com/dstkit/dst/simfs"
 )
 
 // All of these are virtual times.
@@ -31,8 +30,8 @@ type Lab struct {
 	points *track.Tracker
 	waiter sched.Waiter
 
-	hosts []chaos.Host // all that have a main, and last the service
-	disks []*simfs.Snapshot
+	hosts    []chaos.Host // all that have a main, and last the service
+	restores []func()     // bring each into its saved state, starting with the service
 
 	watch    func(*track.Visit, *point.Verdict) // gets the visits of fault points, or is nil
 	masks    map[string]*mask                   // by the name of a call
@@ -40,7 +39,7 @@ type Lab struct {
 	reported []Origin
 }
 
-// NewLab lets the hosts start, and saves their disks. Later boots then need not create keys or tables.
+// NewLab lets the hosts start, and saves their state. Later boots then need not create keys or tables.
 func NewLab(s Service) *Lab {
 	l := &Lab{Service: s, masks: map[string]*mask{}, asked: map[string]bool{}}
 	l.world = world.NewLab(s.Host)
@@ -49,12 +48,33 @@ func NewLab(s Service) *Lab {
 	l.hosts = append(slices.DeleteFunc(l.world.Hosts(), isLeftAlone), l.world.Service)
 	l.start(l.hosts...)
 	for _, h := range slices.Backward(l.hosts) {
-		l.stop(h)
-	}
-	for _, h := range l.hosts {
-		l.disks = append(l.disks, h.Disk().Snapshot())
+		l.restores = append(l.restores, l.save(h))
 	}
 	return l
+}
+
+// save returns a function that restores the present state of a host. That is its disk, unless it is a
+// ready-made server that can go on running.
+func (l *Lab) save(h chaos.Host) (restore func()) {
+	if s := l.world.Server(h); s.Save != nil {
+		l.copyData(h, s.Save)
+		return func() { l.copyData(h, s.Restore) }
+	}
+	l.stop(h)
+	disk := h.Disk().Snapshot()
+	return func() {
+		l.world.Halt(h)
+		h.Disk().Restore(disk)
+	}
+}
+
+func (l *Lab) copyData(h chaos.Host, saveOrRestore func() error) {
+	server.Blocking(func() {
+		err := saveOrRestore()
+		if err != nil {
+			l.world.Fatalf("cannot save or restore the data of %v: %v", h, err)
+		}
+	})
 }
 
 // Doing describes the calls and the disturbance of the current run. After a failure other than a wrong
@@ -75,16 +95,15 @@ func (l *Lab) visited(v *track.Visit, verdict *point.Verdict) {
 	}
 }
 
-// reset begins a run: all hosts boot from their saved disks.
+// reset begins a run: all hosts return to their saved state.
 func (l *Lab) reset(doing func() string) {
 	if l.isOver() {
 		return
 	}
 	*l.world.Run = world.LabRun{Began: l.now(), Calls: doing}
 	l.world.Logf("new run: %s", doing())
-	for i, h := range slices.Backward(l.hosts) {
-		l.world.Halt(h)
-		h.Disk().Restore(l.disks[i])
+	for _, restore := range l.restores {
+		restore()
 	}
 	l.start(l.hosts...)
 }

@@ -122,7 +122,7 @@ func (e *experiment) isUnknown(r *run, step int) bool {
 	switch {
 	case !o.failed() || step < e.from:
 		return false
-	case r.trial.kind == race: // the loser of a race may be refused, but no call may hang
+	case r.trial.kind.isRace: // the loser of a race may be refused, but no call may hang
 		return step < e.to && !o.call.IsRead && !o.timedOut()
 	case step < e.to: // services report their own errors with any status
 		return true

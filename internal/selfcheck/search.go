@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -21,7 +22,10 @@ const (
 )
 
 // Race holds each disturbed call of a plan at its spots, while the others run.
-func (l *Lab) Race(p Plan) {
+func (l *Lab) Race(p Plan) { l.race(p, race, lastingRace) }
+
+// race is Race with some of its kinds. A restart can show nothing new unless the call changes a file.
+func (l *Lab) race(p Plan, kinds ...*kind) {
 	e := l.newExperiment(p)
 	var trials []*trial
 	for i, c := range p.Disturbed {
@@ -32,7 +36,13 @@ func (l *Lab) Race(p Plan) {
 		if !ok {
 			return
 		}
-		trials = append(trials, trialsOf(race, e.from+i, spots)...)
+		suitable := kinds
+		if lastChange(spots).op == 0 {
+			suitable = []*kind{race}
+		}
+		for _, k := range suitable {
+			trials = append(trials, trialsOf(k, e.from+i, spots)...)
+		}
 	}
 	e.search(trials)
 }
@@ -58,26 +68,20 @@ func (l *Lab) Fail(p Plan) {
 	e.search(trials)
 }
 
-// A group holds the trials of one kind and call whose places are in one function. A seed takes or leaves a
-// whole group, so that a saved failure, which names it, still has its trial when lines have moved.
+// A group holds the trials of one kind and call whose places are in one function.
 type group struct {
-	name   string
-	trials []*trial
-
-	// isRest marks the one group for libraries and shared code. They have most spots and fewest bugs, so only
-	// a few of its trials run.
-	isRest bool
+	trials   []*trial
+	subject  string // the kind and the call
+	function string // or "" for libraries and shared code, which have most spots and fewest bugs
 }
 
 func (e *experiment) groupsOf(trials []*trial) (groups []*group) {
 	for _, t := range trials {
-		g := &group{isRest: t.isShared || t.place() != event.Innermost(t.fork) || t.kind == powerLoss}
-		where := " in " + t.place().Declaration()
-		if g.isRest {
-			where = ""
+		g := &group{subject: fmt.Sprintf("%s for %q, series", t.kind.name, e.calls[t.step].Name)}
+		if !t.isShared && t.place() == event.Innermost(t.fork) && t.kind != powerLoss {
+			g.function = "in " + t.place().Declaration()
 		}
-		g.name = fmt.Sprintf("%s for %q%s, group", t.kind.name, e.calls[t.step].Name, where)
-		i := slices.IndexFunc(groups, func(other *group) bool { return other.name == g.name })
+		i := slices.IndexFunc(groups, func(other *group) bool { return other.subject == g.subject && other.function == g.function })
 		if i < 0 {
 			i = len(groups)
 			groups = append(groups, g)
@@ -87,24 +91,32 @@ func (e *experiment) groupsOf(trials []*trial) (groups []*group) {
 	return groups
 }
 
-// search runs a sample of some trials.
+// search runs a sample of some trials. Minimization removes the other kinds, and also the limit. So a saved
+// failure tries all lines of its call, and no edit of the service can move its bug out of its reach.
 func (e *experiment) search(trials []*trial) {
-	groups := e.groupsOf(trials)
-	rank := func(g *group) uint64 { return e.hash(g.name) >> 32 * uint64(len(g.trials)) } // a large group would take all
+	left, perRest := e.Trials, e.Trials/8
+	if !e.keeps("limit on the trials of "+text.Count(e.to-e.from, "call")+", plan", 1) {
+		left, perRest = len(trials), e.Trials
+	}
+	isKept := map[string]bool{}
+	groups := filter(e.groupsOf(trials), func(g *group) bool {
+		if _, known := isKept[g.subject]; !known {
+			isKept[g.subject] = e.keeps(g.subject, 1)
+		}
+		return isKept[g.subject]
+	})
+	rank := func(g *group) uint64 { return e.hash(g.subject, g.function) >> 32 * uint64(len(g.trials)) } // a large group would take all
 	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Compare(rank(a), rank(b)) })
-	left := e.Trials
-	for _, g := range filter(groups, func(g *group) bool { return !g.isRest }) {
-		if left > 0 && e.keeps(g.name, 1) {
+	for _, g := range groups {
+		if g.function != "" && left > 0 {
 			left -= len(g.trials)
 			e.try(g.trials)
 		}
 	}
-	for _, g := range filter(groups, func(g *group) bool { return g.isRest }) {
-		draws := rand.New(sched.NewStream(e.hash(g.name))) //nolint:gosec // it follows from the seed
+	for _, g := range filter(groups, func(g *group) bool { return g.function == "" }) {
+		draws := rand.New(sched.NewStream(e.hash(g.subject))) //nolint:gosec // it follows from the seed
 		draws.Shuffle(len(g.trials), func(i, j int) { g.trials[i], g.trials[j] = g.trials[j], g.trials[i] })
-		if e.keeps(g.name, 1) {
-			e.try(g.trials[:min(len(g.trials), e.Trials/8)])
-		}
+		e.try(g.trials[:min(len(g.trials), perRest)])
 	}
 	if !e.isOver() {
 		e.world.Run.Calls = nil

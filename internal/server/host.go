@@ -55,6 +55,11 @@ func EndSessionsWith(h *dst.Host, port uint16, end func(descriptor.Session) bool
 	(*world.Host)(h).Configure(func(s *world.Server) { s.EndSession = atPort })
 }
 
+// SaveWith lets package selfspec restore the server's data between two runs, in place of a boot.
+func SaveWith(h *dst.Host, save, restore func() error) {
+	(*world.Host)(h).Configure(func(s *world.Server) { s.Save, s.Restore = save, restore })
+}
+
 // LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].
 func LastProblem(h *dst.Host, reason func(output []string) string) string {
 	return reason(append([]string{"no output"}, outputLines(h)...))

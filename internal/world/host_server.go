@@ -17,6 +17,9 @@ type Server struct {
 	Reason     func(output []string) string // picks the line that explains an exit
 	EndSession func(descriptor.Session) bool
 
+	// These copy the running server's data and put it back, which is far cheaper than a boot. They block.
+	Save, Restore func() error
+
 	FailsWithZero bool // it may exit with status 0 when a disk error stops it
 
 	Managed bool                          // it stands for a service that never goes down

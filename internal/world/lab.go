@@ -70,6 +70,12 @@ func (l Lab) Halt(host chaos.Host) {
 	h.keepDown()
 }
 
+// Server returns what sets a host apart if it is a ready-made server.
+func (l Lab) Server(host chaos.Host) Server { return host.(chaosHost).h.server }
+
+// Fatalf is that of the world. It blocks.
+func (l Lab) Fatalf(format string, args ...any) { l.w.Fatalf(format, args...) }
+
 // Boots returns how often the service has booted.
 func (l Lab) Boots() int { return l.host.m.Boots() }
 

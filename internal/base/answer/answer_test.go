@@ -110,13 +110,13 @@ func TestContrast(t *testing.T) {
 	for _, c := range [][4]string{
 		{`{"a":1,"b":{"n":1},"c":1}`, `{"a":1,"b":{"n":2},"c":1}`, "[1 2]", "b.n"},
 		{`[{"k":"a"},{"k":"b","n":1}]`, `[{"k":"a"},{"k":"b","n":2}]`, "[[…, {k:b n:1}] […, {k:b n:2}]]", "n"},
-		{`{"a":1}`, `{"a":1,"b":2}`, "[{…} {… b:2}]", "b"},
+		{`{"a":1}`, `{"a":1,"b":2}`, "[{…} {… b:2}]", ""},
 		{`a b c d e f 1`, `a b c d e f 2`, "[… d e f 1 … d e f 2]", "f"},
 		{`[1,2]`, `[2,1]`, "[[1, 2] [2, 1]]", ""},
 	} {
 		a, b := Of(c[0]), Of(c[1])
-		if got := fmt.Sprint(Contrast([]Node{a, b})); got != c[2] || Differs(a, b) != c[3] {
-			t.Errorf("%s and %s: got %s at %q, want %s at %q", c[0], c[1], got, Differs(a, b), c[2], c[3])
+		if got := fmt.Sprint(Contrast([]Node{a, b})); got != c[2] || Changed(a, b) != c[3] {
+			t.Errorf("%s and %s: got %s at %q, want %s at %q", c[0], c[1], got, Changed(a, b), c[2], c[3])
 		}
 	}
 }

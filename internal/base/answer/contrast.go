@@ -1,21 +1,15 @@
 package answer
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 )
 
-// Differs returns the first path at which two answers have other values, or "" if they only arrange them differently.
-func Differs(a, b Node) string {
-	own, other := a.Values(), b.Values()
-	paths := slices.AppendSeq(slices.Collect(maps.Keys(own)), maps.Keys(other))
-	slices.Sort(paths)
-	for _, path := range paths {
-		if len(own[path]) != len(other[path]) || Minus(own[path], other[path]) != nil {
-			return path
-		}
-	}
-	return ""
+// Changed returns the first path at which two answers have as many values, but other ones; or "".
+func Changed(a, b Node) string {
+	paths := slices.Sorted(maps.Keys(Varying(a.Values(), b.Values())))
+	return cmp.Or(paths...)
 }
 
 // Contrast returns some answers without most of what they share. If they differ in only one field, it returns that.

@@ -110,7 +110,7 @@ func Parse(data []byte) Node {
 	previous := ""
 	for _, w := range words {
 		n.Parts = append(n.Parts, Node{Name: previous, Value: w})
-		previous = strings.Trim(w, "<>:")
+		previous = strings.Trim(w, "</>:")
 	}
 	return n
 }

@@ -109,12 +109,16 @@ func (p *planRun) call(turn *selfcheck.Turn, index int) (result selfcheck.Result
 		runtime.Goexit()
 	}
 	sent := len(cookies)
-	resp := p.fetch(*req, &cookies, func() {}).Last
+	reply := p.fetch(*req, &cookies, func() {})
+	resp := reply.Last
+	if !p.plan.Calls[index].IsRead { // the page after a redirect is a call of its own, and may show later writes
+		resp = reply.First
+	}
 	server.Atomically(func() {
 		header := resp.Header.Clone()
 		header.Del("Content-Length")
-		result = selfcheck.ResultOf(httpcall.Response{Status: resp.Status, Body: resp.Body, Header: header}, errorOf(resp))
-		result.Value = exchange{wire.Exchange{Index: index, Request: *req, Response: resp}, cookies[sent:]}
+		result = selfcheck.ResultOf(httpcall.Response{Status: resp.Status, Body: resp.Body, Header: header}, errorOf(reply.Last))
+		result.Value = exchange{wire.Exchange{Index: index, Request: *req, Response: reply.Last}, cookies[sent:]}
 	})
 	return result
 }
@@ -130,7 +134,7 @@ func errorOf(resp wire.Response) error {
 }
 
 func (p *planRun) addWrongAnswer(f selfcheck.Finding) {
-	t := report.Trial{Kind: "race", Summary: f.Summary, Expected: f.Expected, Found: []string{f.Call.Name + " → " + f.Found}}
+	t := report.Trial{Kind: "race", Summary: f.Summary, Expected: f.Expected, Found: f.Found}
 	if len(f.Disturbed) == 1 && f.Disturbed[0].Error == "" {
 		t.Kind = "false-success"
 	} else if len(f.Disturbed) == 1 {

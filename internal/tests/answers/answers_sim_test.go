@@ -6,6 +6,8 @@ package answers
 
 import (
 	"cmp"
+	"errors"
+	"io"
 	"net/http"
 	"os"
 	"regexp"
@@ -56,6 +58,28 @@ func (s subject) run(t *testing.T, opts ...dst.Option) {
 
 func notDurable(s *selfspec.Service) { s.Durable = false }
 
+// keepConnection adds a read whose client notices a broken connection only if it is closed, as gRPC's does.
+func keepConnection(s *selfspec.Service) {
+	client := &http.Client{Transport: new(http.Transport)}
+	s.Setup("connect", readWith(client))
+	s.Read("balances again", readWith(client))
+}
+
+func readWith(client *http.Client) func(*selfspec.Call) (any, error) {
+	return func(c *selfspec.Call) (any, error) {
+		req, _ := http.NewRequestWithContext(c, "POST", address+"/balances", nil) // so that it is not retried
+		resp, err := client.Do(req)
+		if err != nil {
+			return nil, err
+		}
+		defer resp.Body.Close() //nolint:errcheck // it is only read
+		if resp.StatusCode != http.StatusOK {
+			return nil, errors.New(resp.Status)
+		}
+		return io.ReadAll(resp.Body)
+	}
+}
+
 func TestCorrectServicesPass(t *testing.T) {
 	seeds := 40
 	if testing.Short() {
@@ -64,6 +88,7 @@ func TestCorrectServicesPass(t *testing.T) {
 	for _, s := range []subject{
 		{service: "ledger"}, {service: "notes"}, {service: "leases"}, {service: "shop"},
 		{"ledger", "exits on an error", nil},
+		{"ledger", "with a kept connection", keepConnection},
 		{"ledger", "no sync", notDurable},
 		{"ledger", "write behind", notDurable},
 		{"ledger", "two steps", func(s *selfspec.Service) { s.NotAtomic = []string{"move"} }},
@@ -82,6 +107,7 @@ func TestBugsFail(t *testing.T) {
 		{subject{"ledger", "two steps", nil}, "crash"},
 		{subject{"ledger", "two steps", nil}, "race"},
 		{subject{"ledger", "ignores errors", nil}, "disk error"},
+		{subject{"ledger", "late write", nil}, "race and a restart"},
 		{subject{"ledger", "no sync", nil}, "power loss"},
 		{subject{"ledger", "write behind", nil}, "power loss"},
 		{subject{"notes", "in place", nil}, "crash|disk error"},
@@ -100,7 +126,7 @@ func TestBugsFail(t *testing.T) {
 // otherKinds returns a pattern for the disturbances that another one does not match.
 func otherKinds(pattern string) string {
 	var others []string
-	for _, kind := range []string{"race", "crash", "disk error", "disk error and a restart", "power loss", "failed request", "lost response"} {
+	for _, kind := range []string{"race", "race and a restart", "crash", "disk error", "disk error and a restart", "power loss", "failed request", "lost response"} {
 		if !regexp.MustCompile(pattern).MatchString(kind) {
 			others = append(others, kind)
 		}
@@ -149,7 +175,7 @@ func TestReport(t *testing.T) {
 	}
 	dir := t.TempDir()
 	r := child.RunIn(t, dir, "lost update", []string{"DST_SHRINK="}, "-dst.seeds=40")
-	r.Has(t, "ledger_sim_test.go:72: balances has a wrong answer after a race", "is held before ledger_sim_test.go:72, during ",
+	r.Has(t, "ledger_sim_test.go:73: balances has a wrong answer after a race", "is held before ledger_sim_test.go:73, during ",
 		"found:     balances → ", "expected:  ", "faults: requires race")
 	r.HasNot(t, "before:", "seeds  minimized") // it needs no earlier write, and all pairs of calls share a row
 	saved, err := os.ReadDir(dir + "/testdata/dst/TestChild")

@@ -28,6 +28,7 @@ type ledger struct {
 	balances map[string]int
 	log      *os.File
 	buffer   *bufio.Writer // of "write behind"
+	writing  sync.Mutex    // of "late write"
 	broken   error
 }
 
@@ -71,8 +72,16 @@ func (l *ledger) deposit(name string, amount int) error {
 		l.mu.Unlock()
 		l.mu.Lock()
 	}
+	record := map[string]int{name: balance + amount}
+	if l.variant == "late write" && record[name] >= 0 {
+		maps.Copy(l.balances, record)
+		l.mu.Unlock()
+		l.writing.Lock()
+		defer l.writing.Unlock()
+		return l.write(record)
+	}
 	defer l.mu.Unlock()
-	return l.apply(map[string]int{name: balance + amount})
+	return l.apply(record)
 }
 
 func (l *ledger) move(from, to string, amount int) error {
@@ -138,7 +147,7 @@ func serveLedger(variant string) error {
 	handle("POST /move/{from}/{to}/{amount}", func(r *http.Request, amount int) (any, error) {
 		return nil, l.move(r.PathValue("from"), r.PathValue("to"), amount)
 	})
-	handle("GET /balances", func(*http.Request, int) (any, error) { return l.list() })
+	handle("/balances", func(*http.Request, int) (any, error) { return l.list() })
 	return serve(mux)
 }
 
