@@ -21,7 +21,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -85,8 +84,8 @@ func newCall(name string, do func(*Call) (any, error)) *selfcheck.Call {
 // Check runs the trials of one seed, and fails the seed for each faulty point that gives a wrong answer. It also
 // fails if a call never succeeds, unless the test has the option [dst.AllowMissed].
 //
-// Check must be the last step of the test's body, which must not use [dst.World.Chaos]. It restarts all hosts
-// that have a main for each trial, on the disks that they had when they first served.
+// Check must be the last step of the test's body, which must not use [dst.World.Chaos]. For each trial, it returns
+// all hosts that have a main to the state that they had after their first start.
 func (s *Service) Check(w *dst.World) {
 	const pause, trials = 100 * time.Millisecond, 16
 	impl, client := (*world.World)(w), w.Host("client")
@@ -152,12 +151,11 @@ func (c *Call) Answer(name string) any { return c.earlier(name).Value }
 
 // Part is like [Call.Answer], but returns one value of the answer as text. Its path has the names of fields and
 // of map keys, and continues within the JSON of a []byte, as in "Body.item.id" or "Header.Location". Of a list,
-// it takes the first element. Part panics if the answer has no such value.
+// it takes the first element. If there is no such value, this call is left out too.
 func (c *Call) Part(name, path string) string {
-	got := c.earlier(name).Answer
-	values := got.Values()[path]
+	values := c.earlier(name).Answer.Values()[path]
 	if values == nil {
-		panic(fmt.Sprintf("selfspec: expected the path %q in the answer of %q, found %.500s", path, name, got))
+		c.turn.Skip(fmt.Sprintf("the path %q in the answer of %q", path, name))
 	}
 	return values[0]
 }
@@ -165,7 +163,7 @@ func (c *Call) Part(name, path string) string {
 func (c *Call) earlier(name string) selfcheck.Result {
 	result, ok := c.turn.Earlier(name)
 	if !ok {
-		runtime.Goexit()
+		c.turn.Skip(fmt.Sprintf("an answer of %q", name))
 	}
 	return result
 }

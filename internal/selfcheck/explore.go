@@ -3,9 +3,7 @@ package selfcheck
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 )
@@ -35,18 +33,23 @@ func (l *Lab) Explore(calls []*Call) error {
 		p.Before = append(p.Before, l.pick("write", i+1, calls, near(fmt.Sprint("write", i), isWrite)...)...)
 	}
 
-	rivals := []func(*Call) bool{isMain, isMain, isRead, isRead, isWrite, isWrite, isWrite, isWrite}
+	rivals := []func(*Call) bool{isMain, isRead, isWrite, isWrite}
+	rival := func(slot string) []func(*Call) bool { return near(slot, rivals[l.hash(slot)%uint64(len(rivals))]) }
 	p.Disturbed = l.pick("racing call", 1, atomic, isMain, isWrite)
-	p.Disturbed = append(p.Disturbed, l.pick("racing call", 2, atomic, near("second", rivals[l.hash("second")%8])...)...)
-	if third := l.hash("third") % 32; third < 8 {
-		p.Disturbed = append(p.Disturbed, l.pick("racing call", 3, atomic, near("third", rivals[third])...)...)
+	p.Disturbed = append(p.Disturbed, l.pick("racing call", 2, atomic, rival("second")...)...)
+	if l.oneIn(4, "three calls") {
+		p.Disturbed = append(p.Disturbed, l.pick("racing call", 3, atomic, rival("third")...)...)
+	}
+	kind := race
+	if l.oneIn(4, "restart") {
+		kind = lastingRace
 	}
 	if len(p.Disturbed) > 1 {
-		l.race(p, []*kind{race, race, race, lastingRace}[l.hash("restart")%4])
+		l.race(p, kind)
 	}
 
 	victim := isMain
-	if l.hash("victim")%5 == 0 {
+	if l.oneIn(5, "fault in a read") {
 		victim = isRead
 	}
 	p.Disturbed = l.pick("call with a fault", 1, calls, near("victim", victim)...)
@@ -55,6 +58,8 @@ func (l *Lab) Explore(calls []*Call) error {
 	}
 	return nil
 }
+
+func (l *Lab) oneIn(n uint64, choice string) bool { return l.hash(choice)%n == 0 }
 
 // pick returns the call for the nth place of a role, or nothing if minimization has emptied that place. The
 // preferences only rank the calls, so a saved failure gets its own even if the list has changed.
@@ -75,7 +80,7 @@ func (l *Lab) pick(role string, nth uint64, calls []*Call, preferences ...func(*
 }
 
 // sharesWord selects the calls that probably touch the same data as main: those with one word of its name.
-// Each word that another call has gets an equal chance, and so does none.
+// Each word that only some calls have gets an equal chance, and any call at all gets half of that.
 func (l *Lab) sharesWord(slot string, main *Call, calls []*Call) func(*Call) bool {
 	has := func(word string) func(*Call) bool {
 		return func(c *Call) bool { return word == "" || slices.Contains(text.Words(c.Name), word) }
@@ -90,74 +95,4 @@ func (l *Lab) sharesWord(slot string, main *Call, calls []*Call) func(*Call) boo
 
 func filter[T any](all []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(v T) bool { return !keep(v) })
-}
-
-// checkCalls returns an error unless each call succeeds in some state, since a service that refuses them agrees
-// with itself. That is a property of the test, so few seeds check it.
-func (l *Lab) checkCalls(calls []*Call) error {
-	const everyNth = 16
-	if !l.world.Thorough || l.world.Sched.Seed()%everyNth != 1 || !l.keeps("check of all calls, run", 1) {
-		return nil
-	}
-	all := slices.Concat(l.Setup, calls)
-	failures := map[*Call]string{}
-	for _, c := range all {
-		failures[c] = ""
-	}
-	for before := len(all) + 1; len(failures) < before && len(failures) > 0; {
-		before = len(failures)
-		l.tour(calls, failures)
-	}
-	if len(failures) == 0 || l.isOver() {
-		return nil
-	}
-	l.world.Run.Calls = nil
-	var lines []string
-	for _, c := range slices.SortedFunc(maps.Keys(failures), func(a, b *Call) int { return slices.Index(all, a) - slices.Index(all, b) }) {
-		lines = append(lines, fmt.Sprintf("%s: %s", c.Name, text.OneLine(failures[c])))
-	}
-	return fmt.Errorf("expected each call to succeed in some state, found %s that never did; correct them, "+
-		"list the writes that they need, or accept that with dst.AllowMissed\n%s", text.Count(len(lines), "call"), strings.Join(lines, "\n"))
-}
-
-// tour goes through the writes twice, and tries the calls that have only failed before each and at the end.
-func (l *Lab) tour(calls []*Call, failures map[*Call]string) {
-	var made []*outcome
-	l.reset(func() string {
-		var names []string
-		for _, o := range made {
-			names = append(names, o.call.Name)
-		}
-		return "checking that each call succeeds, one at a time: " + strings.Join(names, "; ")
-	})
-	try := func(c *Call) {
-		if l.isOver() {
-			return
-		}
-		made = append(made, l.begin(c, len(made)+1, made))
-		o := l.finish(made[len(made)-1])
-		l.sleep(l.Pause)
-		if _, isPending := failures[c]; isPending && o.failed() {
-			failures[c] = o.Error
-		} else {
-			delete(failures, c)
-		}
-	}
-	retry := func() {
-		for _, c := range calls {
-			if message, isPending := failures[c]; isPending && (c.IsRead || message != "") {
-				try(c)
-			}
-		}
-	}
-	for _, c := range l.Setup {
-		try(c)
-	}
-	for _, c := range slices.Concat(calls, calls) {
-		if !c.IsRead && len(failures) > 0 {
-			retry()
-			try(c)
-		}
-	}
-	retry()
 }

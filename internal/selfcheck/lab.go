@@ -1,8 +1,6 @@
 package selfcheck
 
 import (
-	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -152,70 +150,6 @@ func (l *Lab) poll(holds func() bool, limit time.Duration) bool {
 		l.await(holds, interval)
 	}
 	return holds()
-}
-
-// An outcome is a call that has begun.
-type outcome struct {
-	Result
-	call       *Call
-	start, end time.Duration
-	hasEnded   bool
-	wasSkipped bool // for lack of an earlier answer
-
-	text        string // see [Lab.text]
-	maskVersion int    // of that text
-}
-
-func (o *outcome) ended() bool    { return o.hasEnded }
-func (o *outcome) failed() bool   { return o.Error != "" }
-func (o *outcome) timedOut() bool { return o.end-o.start >= timeout }
-
-// begin starts a call that may use the answers of some others.
-func (l *Lab) begin(c *Call, id int, visible []*outcome) *outcome {
-	o := &outcome{call: c, start: l.now()}
-	if l.isOver() {
-		l.end(o, failure("not made"))
-		return o
-	}
-	spawn := l.world.Go
-	if l.Client != nil {
-		spawn = l.Client.Go
-	}
-	spawn(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), timeout) //dst:ignore wallclock virtual: it runs in a world
-		defer cancel()
-		turn := &Turn{Context: ctx, ID: id, lab: l, visible: visible}
-		var result *Result
-		defer server.Atomically(func() {
-			if result == nil {
-				o.wasSkipped = true
-				result = new(failure(fmt.Sprintf("not made for lack of an answer of %q", turn.lacks)))
-			}
-			l.end(o, *result)
-		})
-		result = new(c.Do(turn))
-	})
-	return o
-}
-
-func (l *Lab) end(o *outcome, r Result) {
-	if o.hasEnded {
-		return
-	}
-	o.Result, o.end, o.hasEnded = r, l.now(), true
-	l.world.Work.Operations++
-	if !o.failed() {
-		l.world.Work.Succeeded++
-	}
-	l.wake()
-}
-
-// finish waits for the end of a call, and gives up on one that ignores its context.
-func (l *Lab) finish(o *outcome) *outcome {
-	if !l.await(o.ended, o.start+timeout+time.Second-l.now()) {
-		l.end(o, failure(fmt.Sprint("no answer within ", timeout)))
-	}
-	return o
 }
 
 // hash returns a number that follows from the seed and some names alone.

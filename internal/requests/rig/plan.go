@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"runtime"
 	"slices"
 
 	"github.com/dstkit/dst"
@@ -106,7 +105,7 @@ func (p *planRun) call(turn *selfcheck.Turn, index int) (result selfcheck.Result
 	var req *wire.Request
 	server.Atomically(func() { req = p.link.exchange(&wire.Outcome{Binding: binding}).Bound })
 	if req == nil {
-		runtime.Goexit()
+		turn.Skip("a capture")
 	}
 	sent := len(cookies)
 	reply := p.fetch(*req, &cookies, func() {})

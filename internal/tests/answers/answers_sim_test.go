@@ -149,6 +149,9 @@ func init() {
 		"needs typo": {"notes", "", func(s *selfspec.Service) {
 			s.Read("peek", func(c *selfspec.Call) (any, error) { return c.Answer("craete a"), nil })
 		}},
+		"needs path": {"notes", "", func(s *selfspec.Service) {
+			s.Read("peek", func(c *selfspec.Call) (any, error) { return c.Part("create a", "Body.ID"), nil })
+		}},
 		"twice":     {"ledger", "", func(s *selfspec.Service) { s.Read("balances", send("GET", "/balances", "")) }},
 		"no such":   {"ledger", "", func(s *selfspec.Service) { s.NotAtomic = []string{"mov"} }},
 		"no server": {"ledger", "", func(s *selfspec.Service) { s.Host = nil }},
@@ -161,6 +164,7 @@ func TestMistakesOfTheList(t *testing.T) {
 	for name, want := range map[string]string{
 		"refused":    "withdraw: error: POST http://server:8080/deposit/eve/-1: 400 Bad Request: overdrawn",
 		"needs typo": `peek: not made for lack of an answer of "craete a"`,
+		"needs path": `for lack of the path "Body.ID" in the answer of "create a"`,
 		"twice":      `found "balances" twice`,
 		"no such":    `in NotAtomic, found "mov"`,
 		"no server":  "expected a Host with a main",
