@@ -74,7 +74,7 @@ func (s *Service) Setup(name string, do func(*Call) (any, error)) {
 
 func newCall(name string, do func(*Call) (any, error)) *selfcheck.Call {
 	if name == "" || do == nil {
-		panic(fmt.Sprintf("selfspec: expected a name and a function for each call, found the name %q and the function %p", name, do))
+		panic(fmt.Sprintf("selfspec: expected a name and a function for each call, found that the call %q lacks one", name))
 	}
 	return &selfcheck.Call{Name: name, Do: func(turn *selfcheck.Turn) selfcheck.Result {
 		return selfcheck.ResultOf(do(&Call{Context: turn.Context, ID: turn.ID, turn: turn}))

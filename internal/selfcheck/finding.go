@@ -149,7 +149,7 @@ func (e *experiment) describeOrder(ref *reference) string {
 
 func (e *experiment) describeTrial(t *trial) string {
 	names := e.namesOf(e.disturbed(t.step))
-	at := t.spot.String()
+	at := t.where()
 	switch {
 	case t.kind.isRace:
 		at += ", during " + strings.Join(names[1:], " and then ")

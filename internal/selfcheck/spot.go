@@ -151,8 +151,8 @@ func (s *spot) place() event.Frame { return event.Innermost(s.blamed) }
 
 func ownPart(stack []event.Frame) []event.Frame { return stack[max(0, event.OwnFrame(stack)):] }
 
-// String returns a text such as "main.go:71" or "it writes /data/log (main.go:71)".
-func (s *spot) String() string {
+// where returns a text such as "main.go:71" or "it writes /data/log (main.go:71)".
+func (s *spot) where() string {
 	switch line := s.place().String(); {
 	case s.op == point.Run:
 		return line
