@@ -145,6 +145,9 @@ func TestChild(t *testing.T) { child.Main(t) }
 func init() {
 	for name, s := range map[string]subject{
 		"lost update": {"ledger", "lost update", nil},
+		"fixed":       {"ledger", "", nil},
+		"longer list": {"ledger", "lost update", func(s *selfspec.Service) { s.Write("deposit cy", send("POST", "/deposit/cy/1", "")) }},
+		"panic":       {"notes", "panics", nil},
 		"refused":     {"ledger", "", func(s *selfspec.Service) { s.Write("withdraw", send("POST", "/deposit/eve/-1", "")) }},
 		"needs typo": {"notes", "", func(s *selfspec.Service) {
 			s.Read("peek", func(c *selfspec.Call) (any, error) { return c.Answer("craete a"), nil })
@@ -186,5 +189,16 @@ func TestReport(t *testing.T) {
 	if err != nil || len(saved) != 1 {
 		t.Fatalf("expected one saved failure, found %v, %v", saved, err)
 	}
-	child.RunIn(t, dir, "lost update", nil, "-dst.seeds=kept").Has(t, "balances has a wrong answer after a race")
+	for _, name := range []string{"lost update", "longer list"} {
+		child.RunIn(t, dir, name, nil, "-dst.seeds=kept").Has(t, "balances has a wrong answer after a race").HasNot(t, "out of date")
+	}
+	child.RunIn(t, dir, "fixed", nil, "-dst.seeds=kept").Passes(t).HasNot(t, "out of date")
+}
+
+func TestReportOfAPanic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes a failure")
+	}
+	r := child.RunIn(t, t.TempDir(), "panic", []string{"DST_SHRINK="}, "-dst.seeds=10")
+	r.Has(t, "nil pointer dereference", "calls: ", "the service gets EIO when it", "saved seed").HasNot(t, "wrong answer")
 }

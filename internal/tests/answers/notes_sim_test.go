@@ -52,6 +52,10 @@ func (n *notes) store(id, text string) error {
 	}
 	temporary := filepath.Join(notesDir, rand.Text())
 	err = os.WriteFile(temporary, data, 0o600)
+	if err != nil && n.variant == "panics" {
+		var unset *note
+		return errors.New(unset.Text)
+	}
 	if err != nil {
 		return err
 	}
