@@ -52,53 +52,52 @@ func (t *trial) origin() Origin {
 	return o
 }
 
-// finding describes the latest run of a trial. Of its wrong answers, it shows the one that the fewest orders give.
+// finding describes the latest run of a trial. It begins with the answer that contradicts most orders, and adds
+// others until none is left.
 func (e *experiment) finding(t *trial) Finding {
 	r := t.run
+	f := Finding{Origin: t.origin(), Kind: t.kind.name, Summary: e.describeTrial(t), Stack: t.blamed, Before: e.calls[len(e.Setup):e.from]}
+	for _, step := range e.disturbed(t.step) {
+		f.Disturbed = append(f.Disturbed, Made{e.calls[step], r.outcomes[step].Result, e.label(step)})
+	}
 	orders := filter(e.candidates(r), func(ref *reference) bool { return ref.restart == r.restart })
-	agreeing := func(step int) int {
-		return len(filter(orders, func(ref *reference) bool { return !slices.Contains(e.differences(r, ref), step) }))
+	contradicted := func(step int) []*reference {
+		return filter(orders, func(ref *reference) bool { return slices.Contains(e.differences(r, ref), step) })
 	}
-	step := slices.MinFunc(t.wrong, func(a, b int) int { return agreeing(a) - agreeing(b) })
-	f := Finding{
-		Origin: t.origin(), Kind: t.kind.name, Summary: e.describeTrial(t), Stack: t.blamed,
-		Before: e.calls[len(e.Setup):e.from], Call: e.calls[step],
+	weight := func(step int) int {
+		if slices.Contains(t.wrong, step) { // it has recurred
+			return len(orders) + len(contradicted(step))
+		}
+		return len(contradicted(step))
 	}
-	for _, disturbed := range e.disturbed(t.step) {
-		f.Disturbed = append(f.Disturbed, Made{e.calls[disturbed], r.outcomes[disturbed].Result, e.label(disturbed)})
-	}
-
-	for _, shown := range slices.Concat([]int{step}, e.allSteps()) {
-		var contradicting []*reference
-		outcomes := []*outcome{r.outcomes[shown]}
-		orders = slices.DeleteFunc(orders, func(ref *reference) bool {
-			differs := slices.Contains(e.differences(r, ref), shown)
-			if differs {
-				contradicting = append(contradicting, ref)
-				outcomes = append(outcomes, ref.runs[0].outcomes[shown])
-			}
-			return differs
-		})
-		if contradicting == nil {
-			continue
-		}
-		texts := e.contrast(outcomes)
-		f.Found = append(f.Found, e.label(shown)+" → "+texts[0])
-		for i, ref := range contradicting {
-			f.Expected = append(f.Expected, fmt.Sprintf("%s → %s  (%s)", e.label(shown), texts[1+i], e.describeOrder(ref)))
-		}
-		if shown == step && !slices.ContainsFunc(outcomes, (*outcome).failed) {
-			f.Path = answer.Changed(e.maskOf(f.Call).Apply(outcomes[0].Answer), e.maskOf(f.Call).Apply(outcomes[1].Answer))
-		}
+	for len(orders) > 0 {
+		step := slices.MaxFunc(e.differences(r, orders[0]), func(a, b int) int { return weight(a) - weight(b) })
+		shown := contradicted(step)
+		e.addAnswer(&f, r, step, shown)
+		orders = filter(orders, func(ref *reference) bool { return !slices.Contains(shown, ref) })
 	}
 	return f
 }
 
-func (e *experiment) allSteps() (steps []int) {
-	for step := range e.calls {
-		steps = append(steps, step)
+// addAnswer adds to a finding what a step has in its run, and in some orders.
+func (e *experiment) addAnswer(f *Finding, r *run, step int, orders []*reference) {
+	outcomes := []*outcome{r.outcomes[step]}
+	for _, ref := range orders {
+		outcomes = append(outcomes, ref.runs[0].outcomes[step])
 	}
-	return steps
+	texts := e.contrast(outcomes)
+	f.Found = append(f.Found, e.label(step)+" → "+texts[0])
+	for i, ref := range orders {
+		f.Expected = append(f.Expected, fmt.Sprintf("%s → %s  (%s)", e.label(step), texts[1+i], e.describeOrder(ref)))
+	}
+	if f.Call != nil {
+		return
+	}
+	f.Call = e.calls[step]
+	if !slices.ContainsFunc(outcomes, (*outcome).failed) {
+		mask := e.maskOf(f.Call)
+		f.Path = answer.Changed(mask.Apply(outcomes[0].Answer), mask.Apply(outcomes[1].Answer))
+	}
 }
 
 // label returns the name of a step. A call that races with itself also gets a number.
