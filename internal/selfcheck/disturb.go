@@ -19,13 +19,17 @@ type kind struct {
 	ops     point.Op // of its spots
 	isRace  bool
 	isError bool // the service gets an error, and its process may go on
-	restart bool // the service is then restarted, since its memory may hide what is wrong on its disk
+
+	// plain, if set, is this kind without the restart that follows it. Until then, a service's memory may hide
+	// what is wrong on its disk.
+	plain *kind
 }
 
 var (
-	race      = &kind{name: "race", ops: point.Run | point.Changes | point.Send, isRace: true, format: "%s is held before %v"}
-	crash     = &kind{name: "crash", ops: point.Changes&^point.Sync | point.Send, format: "during %s, the service crashes before %v"}
-	powerLoss = &kind{name: "power loss", format: "after the answer to %s, the service loses power; %v"}
+	race       = &kind{name: "race", ops: point.Run | point.Changes | point.Send, isRace: true, format: "%s is held before %v"}
+	crash      = &kind{name: "crash", ops: point.Changes&^point.Sync | point.Send, format: "during %s, the service crashes before %v"}
+	powerLoss  = &kind{name: "power loss", format: "after the answer to %s, the service loses power; %v"}
+	anyRestart = &kind{name: "restart", format: "after the answer to %s, the service is restarted; %v"} // see [experiment.locate]
 
 	diskError    = &kind{name: "disk error", ops: point.Changes | point.Read, isError: true, format: "during %s, the service gets EIO when %v"}
 	outage       = &kind{name: "failed request", ops: point.Send, isError: true, format: "during %s, the service's connections fail from the moment that %v"}
@@ -35,11 +39,14 @@ var (
 	lastingDiskError = diskError.withRestart()
 )
 
-func (k kind) withRestart() *kind {
-	k.name += " and a restart"
-	k.ops &^= point.Read
-	k.restart = true
-	return &k
+func (k *kind) isAfterAnswer() bool { return k.ops == 0 }
+
+func (k *kind) withRestart() *kind {
+	lasting := *k
+	lasting.name += " and a restart"
+	lasting.ops &^= point.Read
+	lasting.plain = k
+	return &lasting
 }
 
 // A trial is a disturbance of one step.
@@ -77,6 +84,10 @@ func (e *experiment) disturb(t *trial) *run {
 			e.crash(r)
 		case powerLoss:
 			e.losePower(r)
+		case anyRestart:
+			e.call(r, t.step)
+			e.reboot(stopped)
+			r.isHit = true
 		case diskError, lastingDiskError:
 			e.withError(r, e.failDisk)
 		case outage:
@@ -84,7 +95,7 @@ func (e *experiment) disturb(t *trial) *run {
 		case lostResponse:
 			e.withError(r, e.loseResponse)
 		}
-		if t.kind.restart && r.isHit && r.restart == noRestart {
+		if t.kind.plain != nil && r.isHit && r.restart == noRestart {
 			r.restart = stopped
 			e.reboot(stopped)
 		}
@@ -164,7 +175,7 @@ func (e *experiment) crash(r *run) {
 // durable service has to keep everything.
 func (e *experiment) losePower(r *run) {
 	e.world.Service.Disk().SyncAll()
-	e.finish(e.beginStep(r, r.trial.step))
+	e.call(r, r.trial.step)
 	e.world.Halt(e.world.Service) // or else a client would find its connection broken only in the next read
 	e.pause(r)
 	server.Blocking(e.world.LoseUnsynced)

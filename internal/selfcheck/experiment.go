@@ -67,10 +67,12 @@ func (e *experiment) play(r *run, doing string, middle func()) {
 
 func (e *experiment) inTurn(r *run, from, to int) {
 	for step := from; step < to; step++ {
-		e.finish(e.beginStep(r, step))
+		e.call(r, step)
 		e.pause(r)
 	}
 }
+
+func (e *experiment) call(r *run, step int) { e.finish(e.beginStep(r, step)) }
 
 func (e *experiment) pause(r *run) {
 	if r.isVaried {

@@ -31,7 +31,7 @@ type Finding struct {
 // An Origin is the faulty point of a finding.
 type Origin struct {
 	Place event.Frame
-	Point string // a power loss, whose bugs are not those of other kinds; or what stands for a missing place
+	Point string // a kind that follows the answer, whose bugs are not those of others; or what stands for a missing place
 }
 
 // A Made is a call with its result.
@@ -44,8 +44,8 @@ type Made struct {
 func (t *trial) origin() Origin {
 	o := Origin{Place: t.place()}
 	switch {
-	case t.kind == powerLoss:
-		o.Point = powerLoss.name
+	case t.kind.isAfterAnswer():
+		o.Point = t.kind.name
 	case o.Place.File == "":
 		o.Point = t.what
 	}
@@ -117,14 +117,14 @@ func (e *experiment) contrast(outcomes []*outcome) (texts []string) {
 			answers = append(answers, e.maskOf(o.call).Apply(o.Answer))
 		}
 	}
-	answers = answer.Contrast(answers)
+	differing := answer.Contrast(answers)
 	for _, o := range outcomes {
 		if o.failed() {
 			texts = append(texts, brief(o.Error))
-			continue
+		} else {
+			texts = append(texts, brief(differing[0]))
+			differing = differing[1:]
 		}
-		texts = append(texts, brief(strings.TrimPrefix(answers[0].Name+": "+cmp.Or(answers[0].String(), `""`), ": ")))
-		answers = answers[1:]
 	}
 	return texts
 }
@@ -152,12 +152,14 @@ func (e *experiment) describeTrial(t *trial) string {
 	switch {
 	case t.kind.isRace:
 		at += ", during " + strings.Join(names[1:], " and then ")
+	case t.kind == anyRestart:
+		at = "it needs no power loss"
 	case t.kind == powerLoss && t.what == "":
 		at = "the call has changed no file"
 	case t.kind == powerLoss:
 		at = "in the call's last change, " + at
 	}
-	if t.kind.restart {
+	if t.kind.plain != nil {
 		at += "; the service then restarts"
 	}
 	return fmt.Sprintf(t.kind.format, names[0], at)

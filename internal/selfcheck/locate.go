@@ -2,15 +2,33 @@ package selfcheck
 
 import "slices"
 
-// locate returns the trial that stands for a wrong one.
+// locate returns the trial that stands for a wrong one. If a milder disturbance suffices, it has that.
 func (e *experiment) locate(t *trial) *trial {
+	milder := t.milder()
 	switch {
-	case t.kind == powerLoss:
+	case milder != nil && e.isWrong(milder):
+		return e.locate(milder)
+	case t.kind.isAfterAnswer():
 		return t
 	case e.ignoresError(t):
 		return e.locateIgnored(t)
 	}
 	return e.locateWindow(t)
+}
+
+// milder returns a trial without its restart, or with a graceful one in place of its power loss; or nil.
+func (t *trial) milder() *trial {
+	if t.kind == powerLoss {
+		return &trial{kind: anyRestart, step: t.step}
+	}
+	if t.kind.plain == nil {
+		return nil
+	}
+	var spots []spot
+	for _, u := range t.series {
+		spots = append(spots, u.spot)
+	}
+	return trialsOf(t.kind.plain, t.step, spots)[slices.Index(t.series, t)]
 }
 
 // locateWindow is for a bug that leaves a window between two operations, so that a disturbance anywhere in it

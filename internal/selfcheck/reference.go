@@ -52,8 +52,8 @@ func (e *experiment) candidates(r *run) (list []*reference) {
 }
 
 // sample adds a run to a reference. Each but the first is varied: it has another date and other pauses, so
-// whatever differs from the first cannot be evidence. Watch, if not nil, makes the first disturbed call.
-func (e *experiment) sample(ref *reference, watch func(makeCall func())) {
+// whatever differs from the first cannot be evidence. MakeCall makes each disturbed call.
+func (e *experiment) sample(ref *reference, makeCall func(r *run, step int)) {
 	const later = 25*time.Hour + time.Minute
 	r := &run{unseen: ref.unseen, restart: ref.restart, isVaried: ref.runs != nil}
 	if r.isVaried {
@@ -62,13 +62,8 @@ func (e *experiment) sample(ref *reference, watch func(makeCall func())) {
 		}
 	}
 	e.play(r, e.describeOrder(ref), func() {
-		for i, step := range ref.order {
-			makeCall := func() { e.finish(e.beginStep(r, step)) }
-			if i == 0 && watch != nil {
-				watch(makeCall)
-			} else {
-				makeCall()
-			}
+		for _, step := range ref.order {
+			makeCall(r, step)
 			if len(ref.runs)%2 == 0 { // otherwise back to back, as in a race
 				e.pause(r)
 			}
@@ -78,6 +73,21 @@ func (e *experiment) sample(ref *reference, watch func(makeCall func())) {
 	ref.runs = append(ref.runs, r)
 	if r.isVaried {
 		e.learn(ref.runs[0], r)
+	}
+}
+
+// slowly returns a function that makes a call. In a varied run, it holds that of a trial for a moment with
+// nothing beside it, since an answer may say how long its call has taken.
+func (e *experiment) slowly(t *trial) func(r *run, step int) {
+	return func(r *run, step int) {
+		if step != t.step || !r.isVaried || t.kind.isAfterAnswer() {
+			e.call(r, step)
+			return
+		}
+		held := *r // with the same outcomes
+		held.trial = t
+		e.hold(&held, func() { e.sleep(e.Pause + e.random(e.Pause)) })
+		e.finish(r.outcomes[step])
 	}
 }
 
@@ -165,7 +175,7 @@ func (e *experiment) judge(r *run, runs int) (wrong []int) {
 		if len(next.runs) >= runs {
 			return e.differences(r, nearest)
 		}
-		e.sample(next, nil)
+		e.sample(next, e.slowly(r.trial))
 	}
 	return nil
 }

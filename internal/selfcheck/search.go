@@ -134,7 +134,7 @@ func (e *experiment) try(trials []*trial) {
 // looksAlike reports whether a trial has the wrong answer of an earlier one, and so probably its cause.
 func (e *experiment) looksAlike(t, earlier *trial) bool {
 	step := earlier.wrong[0]
-	sameBugs := (t.kind == powerLoss) == (earlier.kind == powerLoss)
+	sameBugs := t.kind.isAfterAnswer() == earlier.kind.isAfterAnswer()
 	return sameBugs && slices.Contains(t.wrong, step) && e.text(t.run.outcomes[step]) == e.text(earlier.run.outcomes[step])
 }
 

@@ -65,10 +65,12 @@ func (e *experiment) survey(step int, ops point.Op) (spots []spot, ok bool) {
 		}
 	}
 	ref := e.reference(e.disturbed(step), nil, noRestart)
-	e.sample(ref, func(makeCall func()) {
-		e.beginWatch(ops, note)
-		makeCall()
-		e.endWatch()
+	e.sample(ref, func(r *run, next int) {
+		if next == step {
+			e.beginWatch(ops, note)
+			defer e.endWatch()
+		}
+		e.call(r, next)
 	})
 	wasSkipped := func(o *outcome) bool { return o.wasSkipped }
 	if slices.ContainsFunc(ref.runs[0].outcomes[e.from:e.to], wasSkipped) {
@@ -79,7 +81,7 @@ func (e *experiment) survey(step int, ops point.Op) (spots []spot, ok bool) {
 	}
 	isUnmasked := func(c *Call) bool { return e.maskOf(c).version == 1 }
 	if spots != nil && slices.ContainsFunc(e.calls[e.to:], isUnmasked) { // or else the first trial would need all references
-		e.sample(ref, nil)
+		e.sample(ref, e.call)
 	}
 	return spots, true
 }

@@ -34,7 +34,7 @@ var coarsePasses = []pass{
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
 	{"fault", hasFewDrawnFaults, func(s *Search) { s.reduce(sched.ChooseFault) }},
-	{"load", hasLoadAndFewFaults, (*Search).shortenLoad},
+	{"load", hasFewFaults, (*Search).shortenLoad},
 	{"kinds", hasFewFaults, (*Search).removeKinds},
 	{"names", affordsNames, (*Search).removeOperationNames},
 	{"script", hasFewFaults, (*Search).script},
@@ -60,6 +60,15 @@ var scriptPasses = []pass{
 	{"refocus", isStuck, (*Search).refocusThoroughly},
 }
 
+// A wrong answer has its own faults among its operations. It outlasts edits only once the plan lists those.
+var answerPasses = []pass{
+	{"list", always, (*Search).listFaults},
+	{"operation", always, func(s *Search) { s.reduce(sched.ChooseOperation) }},
+	{"quirks", always, (*Search).removeQuirks},
+	{"stalls", always, (*Search).removeStalls},
+	{"noise", always, (*Search).secure},
+}
+
 func always(*Search) bool { return true }
 
 func hasChaos(s *Search) bool { return s.ChaosFaults() > 0 }
@@ -73,11 +82,6 @@ func isSlowAndScripted(s *Search) bool { return s.opts.Slow && s.isScripted() }
 func isCheapAndScripted(s *Search) bool { return !s.opts.Slow && s.isScripted() }
 
 func hasFewFaults(s *Search) bool { return s.opts.Slow && s.ChaosFaults() < Few }
-
-// The trials that find a wrong answer are no load, and have no end to move.
-func hasLoadAndFewFaults(s *Search) bool {
-	return hasFewFaults(s) && s.opts.Target.Kind != event.WrongAnswer
-}
 
 func affordsNames(s *Search) bool { return hasFewFaults(s) && !s.isOverdrawn() }
 
@@ -105,9 +109,12 @@ func (s *Search) Reopen() { s.expired = false }
 // Minimize replaces the plan by smaller plans that fail in the same way, until it finds no more or
 // reaches the limit. Where it can, it replaces the faults of Chaos by the steps of a scenario.
 func (s *Search) Minimize() Reduction {
-	if s.opts.Minimal {
+	switch {
+	case s.opts.Minimal:
 		s.listFaults()
-	} else {
+	case s.opts.Target.Kind == event.WrongAnswer:
+		s.apply(answerPasses...)
+	default:
 		s.apply(passes...)
 	}
 	s.settled = s.settled || s.opts.Slow && s.ChaosFaults() < Few

@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"math/big"
+	"strings"
 	"testing"
 	"time"
 )
@@ -108,10 +109,11 @@ func TestOrders(t *testing.T) {
 
 func TestContrast(t *testing.T) {
 	for _, c := range [][4]string{
-		{`{"a":1,"b":{"n":1},"c":1}`, `{"a":1,"b":{"n":2},"c":1}`, "[1 2]", "b.n"},
+		{`{"a":1,"b":{"n":1},"c":1}`, `{"a":1,"b":{"n":2},"c":1}`, "[n: 1 n: 2]", "b.n"},
 		{`[{"k":"a"},{"k":"b","n":1}]`, `[{"k":"a"},{"k":"b","n":2}]`, "[[…, {k:b n:1}] […, {k:b n:2}]]", "n"},
 		{`{"a":1}`, `{"a":1,"b":2}`, "[{…} {… b:2}]", ""},
 		{`a b c d e f 1`, `a b c d e f 2`, "[… d e f 1 … d e f 2]", "f"},
+		{strings.Repeat("é", 300) + "1", strings.Repeat("é", 300) + "2", "[…" + strings.Repeat("é", 40) + "1 …" + strings.Repeat("é", 40) + "2]", ""},
 		{`[1,2]`, `[2,1]`, "[[1, 2] [2, 1]]", ""},
 	} {
 		a, b := Of(c[0]), Of(c[1])

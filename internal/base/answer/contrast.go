@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // Changed returns the first path at which two answers have as many values, but other ones; or "".
@@ -12,8 +13,28 @@ func Changed(a, b Node) string {
 	return cmp.Or(paths...)
 }
 
-// Contrast returns some answers without most of what they share. If they differ in only one field, it returns that.
-func Contrast(answers []Node) []Node {
+// Contrast returns a text for each of some answers, which shows near its start how it differs from the others.
+func Contrast(answers []Node) (texts []string) {
+	const longestStart, context = 100, 40 // runes
+	for _, n := range narrow(answers) {
+		texts = append(texts, strings.TrimPrefix(n.Name+": "+cmp.Or(n.String(), `""`), ": "))
+	}
+	if len(texts) < 2 {
+		return texts
+	}
+	first, last := []rune(slices.Min(texts)), []rune(slices.Max(texts)) // all others share what these do
+	shared := 0
+	for shared < min(len(first), len(last)) && first[shared] == last[shared] {
+		shared++
+	}
+	for i := 0; i < len(texts) && shared > longestStart; i++ {
+		texts[i] = "…" + string([]rune(texts[i])[shared-context:])
+	}
+	return texts
+}
+
+// narrow returns some answers without most of the parts that they share. If they differ in only one field, it returns that.
+func narrow(answers []Node) []Node {
 	if len(answers) < 2 {
 		return answers
 	}
@@ -37,7 +58,7 @@ func Contrast(answers []Node) []Node {
 		rests = append(rests, n.without(head, tail))
 	}
 	if len(fields) == len(answers) {
-		return Contrast(fields)
+		return narrow(fields)
 	}
 	return rests
 }

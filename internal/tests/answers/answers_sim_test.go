@@ -109,7 +109,7 @@ func TestBugsFail(t *testing.T) {
 		{subject{"ledger", "ignores errors", nil}, "disk error"},
 		{subject{"ledger", "late write", nil}, "race and a restart"},
 		{subject{"ledger", "no sync", nil}, "power loss"},
-		{subject{"ledger", "write behind", nil}, "power loss"},
+		{subject{"ledger", "write behind", nil}, "restart"},
 		{subject{"notes", "in place", nil}, "crash|disk error"},
 		{subject{"notes", "stale cache", nil}, "race"},
 		{subject{"leases", "check then act", nil}, "race"},
@@ -126,8 +126,8 @@ func TestBugsFail(t *testing.T) {
 // otherKinds returns a pattern for the disturbances that another one does not match.
 func otherKinds(pattern string) string {
 	var others []string
-	for _, kind := range []string{"race", "race and a restart", "crash", "disk error", "disk error and a restart", "power loss", "failed request", "lost response"} {
-		if !regexp.MustCompile(pattern).MatchString(kind) {
+	for _, kind := range []string{"race", "race and a restart", "crash", "disk error", "disk error and a restart", "power loss", "restart", "failed request", "lost response"} {
+		if !regexp.MustCompile("^(" + pattern + ")").MatchString(kind) {
 			others = append(others, kind)
 		}
 	}
@@ -181,14 +181,16 @@ func TestReport(t *testing.T) {
 		t.Skip("minimizes a failure")
 	}
 	dir := t.TempDir()
-	r := child.RunIn(t, dir, "lost update", []string{"DST_SHRINK="}, "-dst.seeds=40")
+	r := child.RunIn(t, dir, "lost update", []string{"DST_SHRINK="}, "-dst.seeds=40", "-dst.budget=10m")
 	r.Has(t, "ledger_sim_test.go:73: balances has a wrong answer after a race", "is held before ledger_sim_test.go:73, during ",
-		"found:     balances → ", "expected:  ", "faults: requires race")
+		"found:     balances → ", "expected:  ", "faults: requires race\n")
 	r.HasNot(t, "before:", "seeds  minimized") // it needs no earlier write, and all pairs of calls share a row
 	saved, err := os.ReadDir(dir + "/testdata/dst/TestChild")
 	if err != nil || len(saved) != 1 {
 		t.Fatalf("expected one saved failure, found %v, %v", saved, err)
 	}
+	file := child.Result{Out: child.ReadFile(t, dir+"/testdata/dst/TestChild/"+saved[0].Name())}
+	file.Says(t, "as racing call 2", ` for "deposit`).HasNot(t, "all operation", "limit on the trials")
 	for _, name := range []string{"lost update", "longer list"} {
 		child.RunIn(t, dir, name, nil, "-dst.seeds=kept").Has(t, "balances has a wrong answer after a race").HasNot(t, "out of date")
 	}

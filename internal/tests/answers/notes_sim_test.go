@@ -3,6 +3,7 @@
 package answers
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -24,7 +25,7 @@ import (
 )
 
 // notes keeps a file for each note. Its answers have all that may vary: random IDs as values, as keys and within
-// text, times, the order of a map, a counter of requests, and a header that is rarely different.
+// text, times, the order of a map, a counter of requests, the duration of the call, and a header that is rarely different.
 type notes struct {
 	variant  string
 	requests atomic.Int64
@@ -118,12 +119,16 @@ func serveNotes(variant string) error {
 			w.Header().Set("Uptime", fmt.Sprint(int(time.Since(booted).Seconds())))
 			w.Header().Set("Sampled", strconv.FormatBool(mathrand.IntN(4) == 0)) //nolint:gosec // it is simulated
 			body, _ := io.ReadAll(r.Body)
-			err := f(w, r.PathValue("id"), string(body))
+			began := time.Now()
+			var result bytes.Buffer
+			err := f(&result, r.PathValue("id"), string(body))
+			w.Header().Set("Took", time.Since(began).Round(50*time.Microsecond).String())
 			if errors.Is(err, fs.ErrNotExist) {
 				http.NotFound(w, r)
 			} else if err != nil {
 				http.Error(w, err.Error(), http.StatusInternalServerError)
 			}
+			_, _ = result.WriteTo(w)
 		})
 	}
 	handle("POST /notes", func(w io.Writer, _, body string) error {
