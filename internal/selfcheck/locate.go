@@ -75,7 +75,8 @@ func (t *trial) neighbors() (earlier, later []*trial) {
 	return earlier, t.series[i+1:]
 }
 
-func first(list []*trial, wanted func(*trial) bool) *trial {
+// first returns the first element that is wanted, or nil.
+func first[T any](list []*T, wanted func(*T) bool) *T {
 	i := slices.IndexFunc(list, wanted)
 	if i < 0 {
 		return nil

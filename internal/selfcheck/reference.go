@@ -1,6 +1,7 @@
 package selfcheck
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -76,11 +77,11 @@ func (e *experiment) sample(ref *reference, makeCall func(r *run, step int)) {
 	}
 }
 
-// slowly returns a function that makes a call. In a varied run, it holds that of a trial for a moment with
-// nothing beside it, since an answer may say how long its call has taken.
-func (e *experiment) slowly(t *trial) func(r *run, step int) {
-	return func(r *run, step int) {
-		if step != t.step || !r.isVaried || t.kind.isAfterAnswer() {
+// sampleSlowly adds a run in which the call of a trial is held at its spot with nothing beside it, since an
+// answer may say how long its call has taken.
+func (e *experiment) sampleSlowly(t *trial) {
+	e.sample(e.reference(e.disturbed(t.step), nil, noRestart), func(r *run, step int) {
+		if step != t.step || t.kind.isAfterAnswer() {
 			e.call(r, step)
 			return
 		}
@@ -88,7 +89,7 @@ func (e *experiment) slowly(t *trial) func(r *run, step int) {
 		held.trial = t
 		e.hold(&held, func() { e.sleep(e.Pause + e.random(e.Pause)) })
 		e.finish(r.outcomes[step])
-	}
+	})
 }
 
 // learn adds to the masks what differs between two runs of a reference.
@@ -156,8 +157,8 @@ func (e *experiment) differences(r *run, ref *reference) (steps []int) {
 }
 
 // judge returns the steps at which a trial differs from the nearest reference, or nil if one explains it. It
-// makes only the runs that it needs, but before it returns any step, each reference has two and the nearest
-// has the given number.
+// makes only the runs that it needs, but before it returns any step, each reference has a few and the nearest
+// ones have the given number.
 func (e *experiment) judge(r *run, runs int) (wrong []int) {
 	if !r.isHit {
 		return nil
@@ -171,11 +172,16 @@ func (e *experiment) judge(r *run, runs int) (wrong []int) {
 		if e.distance(r, nearest) == 0 {
 			return nil
 		}
-		next := slices.MinFunc(ranked, func(a, b *reference) int { return min(len(a.runs), 2) - min(len(b.runs), 2) })
-		if len(next.runs) >= runs {
+		least := e.distance(r, nearest)
+		next := cmp.Or(
+			first(ranked, func(ref *reference) bool { return ref.runs == nil }),
+			first(ranked, func(ref *reference) bool { return len(ref.runs) < fewRuns }),
+			first(ranked, func(ref *reference) bool { return len(ref.runs) < runs && e.distance(r, ref) == least }),
+		)
+		if next == nil {
 			return e.differences(r, nearest)
 		}
-		e.sample(next, e.slowly(r.trial))
+		e.sample(next, e.call)
 	}
 	return nil
 }

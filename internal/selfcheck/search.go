@@ -13,7 +13,7 @@ import (
 )
 
 // A value may vary so rarely that the references do not show it. So a wrong answer counts only if it recurs
-// in each repetition of its trial, and in none of many runs of the nearest reference. Whatever the odds of
+// in each repetition of its trial, and in none of many runs of the nearest references. Whatever the odds of
 // such a value, it passes that test less than once in 10,000 times.
 const (
 	repetitions = 5
@@ -154,6 +154,7 @@ func (e *experiment) confirm(t *trial) {
 		e.confirmed = append(e.confirmed, t)
 		return
 	}
+	e.sampleSlowly(t)
 	runs := fewRuns
 	for range repetitions {
 		t.run = e.disturb(t)
