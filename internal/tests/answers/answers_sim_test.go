@@ -118,6 +118,9 @@ func TestBugsFail(t *testing.T) {
 		{subject{"shop", "retries", nil}, "lost response"},
 		{subject{"shop", "reads zero", nil}, "failed request|lost response"},
 	} {
+		if testing.Short() && c.variant != "lost update" && c.variant != "ignores errors" {
+			continue // together they take half a minute
+		}
 		others := dst.KnownFailure("has a wrong answer after a (" + otherKinds(c.after) + ")$")
 		c.run(t, dst.Seeds(300), dst.ExpectFailure("has a wrong answer after a ("+c.after+")"), others)
 	}
