@@ -89,6 +89,52 @@ const (
 )
 
 // An Event is one thing that happened. Times are virtual, since the start of the run.
+//
+// -dst.events=FILE writes the events of each run as JSON lines. If the name ends in .trace, it writes a
+// Perfetto trace instead, and for .shiviz a ShiViz log. Each package replaces the file, so use a
+// relative path with several packages. Recording does not change the run. The recording ends
+// early if NoLeaks repeats the workload. After [MaxEvents] events, it omits packets, file operations
+// and logs.
+//
+// A run starts with a line of the kind "run", and its events follow in the order of "at". Readers must
+// ignore unknown fields. Times are in nanoseconds. Each event has "kind" and "at", and where they
+// apply "end", "host", "text", "line", "via" and "go". A field of an event other than "at" is absent
+// if its value is zero. The other fields depend on the kind:
+//
+//	kind     meaning                                  other fields
+//	run      a seed begins                            hosts, run
+//	packet   a packet                                 to, proto, flags, src, dst, nth, size, copy, fate
+//	message  a message over TCP                       to, proto, src, dst, size, body, fate
+//	write    a write call                             file, off, size, kept, error, fate
+//	sync     an fsync                                 file, error, fate
+//	file     another file operation                   op, file, newFile, off, size, error, fate
+//	name     a power loss changed a directory         file, fate
+//	loss     a power loss changed a file              file, off, size (bytes lost), kept (the new size)
+//	damage   the disk changed a file                  file, off
+//	boot     a process starts
+//	exit     a process ends                           fate
+//	fault    a fault of Chaos, or a note from dst     hosts, fault (neither for a note)
+//	script   a fault of the test                      hosts
+//	stall    a goroutine is stalled
+//	wait     a goroutine is blocked at the failure    for, left
+//	cut      no packets pass                          to
+//	log      a line of output                         fd
+//	check    a failure
+//
+// The fate is absent if the run or the process ended first. Otherwise it is one of these:
+//
+//	packet   delivered, lost, burst-lost, corrupted, queue-dropped, cut-off, unreachable, held-back,
+//	         no-port, buffer-full, no-neighbour, rule-dropped, rejected, nat-dropped
+//	message  delivered, lost
+//	write    synced, failed, kept, torn, lost
+//	sync     done, lied, failed
+//	file     done, failed
+//	name     gone, back, old
+//	exit     exited, aborted, panicked, crashed, power-lost, stopped
+//
+// The constants of [Fate] and [Op] explain the fates and list the file operations; go doc -all prints
+// them. Those of Verb in github.com/dstkit/dst/simnet explain the fates of packets. The field "run" is
+// a [Head], and "for" is a list of [User]. Event files contain no types of other packages.
 type Event struct {
 	Kind Kind          `json:"kind"`
 	At   time.Duration `json:"at"`
@@ -252,14 +298,14 @@ func (u *User) Place() string { return cmp.Or(u.Locked.Path(), u.Line, "an unkno
 type Head struct {
 	Test        string        `json:"test"`
 	Seed        uint64        `json:"seed"`
-	Rerun       string        `json:"rerun,omitempty"`
+	Rerun       string        `json:"rerun,omitempty"` // the command that repeats the run
 	Debug       string        `json:"debug,omitempty"` // Rerun under a debugger; accepts -dst.stop
 	Fingerprint string        `json:"fingerprint"`
 	Steps       uint64        `json:"steps"`
 	Schedule    string        `json:"schedule,omitempty"`
 	End         time.Duration `json:"end"`
 
-	Version int    `json:"version,omitempty"` // of the file format; absent in version 1
+	Version int    `json:"version,omitempty"` // of the file format: 3; absent in version 1
 	Events  int    `json:"events,omitempty"`  // how many follow in the file
 	Package string `json:"package,omitempty"`
 	Call    int    `json:"call,omitempty"`  // of Run by the test, from 0

@@ -13,15 +13,32 @@ import (
 )
 
 // A Report is the output of dst hunt -json. Released fields keep their names and meaning.
+//
+// The command prints one JSON object. Readers must ignore unknown fields. An empty list may be null or
+// absent. Durations are in nanoseconds, unless the name of the field says seconds. Next is the
+// command that the text report ends with, if any.
+//
+// TimingSensitive and ClockSensitive are warnings in SARIF, and <system-out> in JUnit. The paths in
+// SARIF are relative to the root of the repository, or to the module if there is no repository.
+//
+// A report contains these types of other packages, whose paths are below github.com/dstkit/dst/internal.
+// Use go doc -all on a package to see the values of its enumerations.
+//
+//	report/ci    Finding, Occurrence, Omission, Reason
+//	report       Report, Diagnosis, Flakiness, Trial
+//	event        Failure, Frame
+//	event/cause  Example, Requirements, Symptom
+//	inhost/wire  Substitution
+//	requests     Excuse
 type Report struct {
-	Version    int           `json:"version"`
-	Status     Status        `json:"status"`
-	Incomplete []ci.Omission `json:"incomplete"`
+	Version    int           `json:"version"`    // 1; treat an absent version as 1
+	Status     Status        `json:"status"`     // determines the exit status: 0 for "clean", 1 for "failed", 3 for "incomplete"
+	Incomplete []ci.Omission `json:"incomplete"` // the work that was not done
 
-	Seeds    string       `json:"seeds"`              // that each test was to run, as -seeds accepts them
-	Shard    string       `json:"shard,omitempty"`    // as -part accepts it
+	Seeds    string       `json:"seeds"`              // that each test was to run, as -seeds accepts them: "26-50"
+	Shard    string       `json:"shard,omitempty"`    // if any, as -part accepts it: "2/4"
 	Subtests string       `json:"subtests,omitempty"` // the flags that select only some, each after a space
-	Tests    []TestResult `json:"tests"`              // the selected top-level tests of the packages that were built
+	Tests    []TestResult `json:"tests"`              // the selected top-level tests of the packages that were built; empty if the shard has no seeds
 
 	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
 	Races     []*ci.Finding `json:"races"`     // reports of the race detector
@@ -35,9 +52,9 @@ type Report struct {
 
 	TimingSensitive []*ci.Finding       `json:"timingSensitive"`           // fail only under stalls beyond the default bound
 	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`            // fail only at a very rare moment, such as midnight, or before some date
-	Faults          []*ci.Finding       `json:"faults,omitempty"`          // bugs in the handling of errors, with Settings.Faults
-	Requests        []*ci.Finding       `json:"requests,omitempty"`        // bugs of a service, with Settings.Requests
-	RequestWarnings []*ci.Finding       `json:"requestWarnings,omitempty"` // those below Settings.FailOn
+	Faults          []*ci.Finding       `json:"faults,omitempty"`          // bugs in the handling of errors, with -faults
+	Requests        []*ci.Finding       `json:"requests,omitempty"`        // bugs of a service that reach -fail-on, with -requests
+	RequestWarnings []*ci.Finding       `json:"requestWarnings,omitempty"` // those below -fail-on
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"`     // the notices, warnings and advice of the text report
 	ShardNotice     string              `json:"shardNotice,omitempty"` // the one among them that describes the shard
@@ -45,9 +62,10 @@ type Report struct {
 	Next            string              `json:"next,omitempty"`        // the command that pins the hunt's guesses, and includes what it left out
 
 	RequestsUnconfirmed []*ci.Finding     `json:"requestsUnconfirmed,omitempty"` // did not recur in a new world, and do not affect the status
-	SetAside            []requests.Excuse `json:"setAside,omitempty"`
+	SetAside            []requests.Excuse `json:"setAside,omitempty"`            // the rules of -requests that have applied
 
-	// Messages holds what the other seeds of an occurrence have reported, by its messagesKey.
+	// Messages holds what the other failing seeds of an occurrence have reported, for dst report. A key
+	// has the form "TEST, seed N: ENTRY", with the occurrence's full name, seed and baseline entry.
 	Messages map[string][]cause.Example `json:"messages,omitempty"`
 }
 
@@ -69,6 +87,9 @@ type TestResult struct {
 
 // A Verdict classifies a test, whether or not the baseline has its findings. That of a test with
 // findings other than warnings is the ID of their most serious kind, such as "flaky".
+//
+// The verdict is the first that applies of "flaky", "race", "order", "fault", "undecided" (not
+// reproduced), "simulated" (fails under every seed), "unfinished", "unsupported", "skipped" and "clean".
 type Verdict string
 
 // The other verdicts.
@@ -93,11 +114,11 @@ type Totals struct {
 	TimingSensitive int `json:"timingSensitive,omitempty"` // among the clean ones
 	ClockSensitive  int `json:"clockSensitive,omitempty"`  // likewise
 
-	Faults   *FaultTotals   `json:"faults,omitempty"`
-	Requests *RequestTotals `json:"requests,omitempty"`
+	Faults   *FaultTotals   `json:"faults,omitempty"`   // with -faults
+	Requests *RequestTotals `json:"requests,omitempty"` // with -requests
 
 	// These describe the tests that ran out of time.
-	Shortened     int     `json:"shortened,omitempty"`
+	Shortened     int     `json:"shortened,omitempty"`     // their number
 	FewestSeeds   uint64  `json:"fewestSeeds,omitempty"`   // of one of them
 	SecondsForAll float64 `json:"secondsForAll,omitempty"` // about the -time that gives them all their seeds
 }
@@ -105,9 +126,9 @@ type Totals struct {
 // FaultTotals count the fault points of non-test code.
 type FaultTotals struct {
 	Points      int `json:"points"`
-	Tried       int `json:"tried"`
-	Chains      int `json:"chains"` // distinct call chains among the points
-	ChainsTried int `json:"chainsTried"`
+	Tried       int `json:"tried"`       // the points that got a fault
+	Chains      int `json:"chains"`      // distinct call chains among the points
+	ChainsTried int `json:"chainsTried"` // the chains that got a fault
 	Runs        int `json:"runs"`
 	Unjudged    int `json:"unjudged"` // runs without a verdict, which make the hunt incomplete
 	LeftOut     int `json:"leftOut"`  // points of test code, which Points does not count

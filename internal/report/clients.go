@@ -9,13 +9,14 @@ import (
 )
 
 // A Client is a type through which the tests of a package call a service.
+// When points are merged, only the clients that all shards have are kept.
 type Client struct {
 	Package   string   `json:"package"`
 	Type      string   `json:"type"`                // such as "client.RPCClient"
 	Methods   int      `json:"methods"`             // the number of exported ones
 	Used      bool     `json:"used,omitempty"`      // a seed called one; if not, the client may be another test's
 	Uncalled  []string `json:"uncalled,omitempty"`  // the methods that certainly no seed called, sorted
-	Uncovered []string `json:"uncovered,omitempty"` // the packages without which calls cannot be counted
+	Uncovered []string `json:"uncovered,omitempty"` // the packages that -coverpkg lacks, without which calls cannot be counted
 }
 
 // mergeClients must precede the addition of the other seeds to p. It drops a client that only one side

@@ -28,11 +28,11 @@ type Site struct {
 	Column     int      `json:"column"`
 	Function   string   `json:"function"`       // such as "kv.Store.Put"; for a closure, the one around it
 	Text       string   `json:"text,omitempty"` // a handler's route, or the call or condition that leads to a branch
-	Statements int      `json:"statements"`
-	Rank       int      `json:"rank"` // lower ones deserve attention first
+	Statements int      `json:"statements"`     // the number of statements in it
+	Rank       int      `json:"rank"`           // lower ones deserve attention first
 
-	Reached bool `json:"reached,omitempty"`
-	Tested  bool `json:"tested,omitempty"` // a seed got to the branch's condition
+	Reached bool `json:"reached,omitempty"` // by at least one seed
+	Tested  bool `json:"tested,omitempty"`  // a seed got to the branch's condition
 }
 
 // Place returns a text such as "store.go:17".

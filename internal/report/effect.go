@@ -35,9 +35,9 @@ type Effects struct {
 
 // An Effect counts the seeds in which something took effect, and those in which it could have.
 type Effect struct {
-	Name  string `json:"name"`
-	Seeds uint64 `json:"seeds"`
-	Of    uint64 `json:"of"`
+	Name  string `json:"name"`  // of the kind of fault, the profile or the operation
+	Seeds uint64 `json:"seeds"` // in which it took effect
+	Of    uint64 `json:"of"`    // the seeds in which it could have
 }
 
 // EffectsOf returns the effects among the tallies of a sweep.

@@ -14,14 +14,17 @@ import (
 )
 
 // A Group counts the seeds of a sweep that have failed for the same cause.
+//
+// Faults and Free leave out the seeds of a message that diagnoses have split among several groups, so
+// both may be absent.
 type Group struct {
-	Message string            `json:"message"` // see [cause.Summary]; for Mildest
-	Known   bool              `json:"known,omitempty"`
-	Later   bool              `json:"-"` // another failure of each seed came first
+	Message string            `json:"message"`         // see [cause.Summary]; for Mildest
+	Known   bool              `json:"known,omitempty"` // KnownFailure or -dst.known allows the failure
+	Later   bool              `json:"-"`               // another failure of each seed came first
 	Seeds   uint64            `json:"seeds"`
-	Mildest uint64            `json:"mildest"`          // the seed that was diagnosed, or else the cheapest
-	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
-	Free    uint64            `json:"faultFree,omitempty"`
+	Mildest uint64            `json:"mildest"`                 // the seed that was diagnosed, or else the cheapest
+	Faults  map[string]uint64 `json:"faults,omitempty"`        // the seeds with each kind of fault
+	Free    uint64            `json:"faultFree,omitempty"`     // the seeds without a fault of Chaos
 	Others  []string          `json:"otherMessages,omitempty"` // that differ in more than words that vary
 	Apart   bool              `json:"-"`                       // its seeds lack the faults that the other rows with its message require
 

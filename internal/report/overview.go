@@ -16,13 +16,27 @@ import (
 )
 
 // An Overview holds the outcomes of the sweeps of some tests, on any number of machines.
+//
+// dst report -json=FILE writes it as one JSON object, with the additional field "reportVersion", which
+// is 1. Readers must ignore unknown fields. Durations are in nanoseconds.
+//
+// The counts and causes have the same types as in the results of -dst.json: see [Sweep] and [Group].
+// An overview contains these types of other packages, whose paths are below
+// github.com/dstkit/dst/internal. Use go doc -all on a package to see the values of its enumerations.
+//
+//	base/dialect  Seeds, Span
+//	base/notice   Tally
+//	event         Frame, Identity
+//	event/cause   Example, Requirements, Symptom
+//	event/trial   Work
+//	fault/point   Family, Need
 type Overview struct {
-	Status Status     `json:"status"`
+	Status Status     `json:"status"` // "passed", "failed" or "incomplete", which takes precedence
 	Tests  []*Outcome `json:"tests"`
-	Absent []*Row     `json:"absent,omitempty"` // the causes of an earlier report that have not recurred
+	Absent []*Row     `json:"absent,omitempty"` // the causes of an earlier report that have not recurred: "unseen" or "gone"
 
-	Incomplete []Remark `json:"incomplete,omitempty"`
-	Errors     []Remark `json:"errors,omitempty"` // failures outside the seeds
+	Incomplete []Remark `json:"incomplete,omitempty"` // the results that are missing
+	Errors     []Remark `json:"errors,omitempty"`     // failures outside the seeds
 	Notices    []Remark `json:"notices,omitempty"`
 }
 
@@ -42,7 +56,7 @@ type TestID struct {
 	Test     string `json:"test,omitempty"`
 	Call     int    `json:"call,omitempty"`     // see [Plan]
 	Settings string `json:"settings,omitempty"` // likewise
-	Hunt     Hunt   `json:"hunt,omitempty"`
+	Hunt     Hunt   `json:"hunt,omitempty"`     // set for a hunt's tests and findings
 }
 
 // A Hunt is a mode of dst hunt, or "" for a sweep. A finding of -faults or -requests may show in any test,
@@ -146,7 +160,7 @@ func (r *Row) CountEvidence(s *Sweep) uint64 {
 	return n
 }
 
-// A Trend relates a cause to an earlier report.
+// A Trend relates a cause to an earlier report, which dst report -earlier names.
 type Trend string
 
 // The trends.

@@ -34,15 +34,16 @@ type Points struct {
 }
 
 // A Point is the sum of the tallies of one fault point.
+// Seeds counts the seeds that reached it.
 type Point struct {
 	point.Name
-	Fixed  bool                  `json:"fixed,omitempty"` // see point.Tally
+	Fixed  bool                  `json:"fixed,omitempty"` // Subject has no variable parts; see point.Tally
 	Seeds  uint64                `json:"seeds"`           // if it is folded, a seed may count once for each name
-	Visits uint64                `json:"visits"`
-	Lines  []string              `json:"lines,omitempty"` // the first in sorted order
-	Hits   map[point.Kind]uint64 `json:"hits,omitempty"`
+	Visits uint64                `json:"visits"`          // how often the host reached the point
+	Lines  []string              `json:"lines,omitempty"` // in the source; the first four in sorted order
+	Hits   map[point.Kind]uint64 `json:"hits,omitempty"`  // the number of faults at the point, by kind
 
-	Functions []string `json:"functions,omitempty"` // see point.Tally; limited like Lines
+	Functions []string `json:"functions,omitempty"` // that send or read the message, if Subject is a size class; limited like Lines
 }
 
 // PointsOf returns the points of one run.

@@ -41,7 +41,7 @@ type Report struct {
 	LogTail     string   `json:"logTail,omitempty"`
 	Notes       []string `json:"notes,omitempty"` // caveats, and what dst could not do
 
-	Rerun          string   `json:"rerun"`
+	Rerun          string   `json:"rerun"` // the command that repeats the run
 	RerunMinimized string   `json:"rerunMinimized,omitempty"`
 	Continue       string   `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
 	Diagnose       *Offer   `json:"diagnose,omitempty"` // if the sweep had no time for a diagnosis, or has favored its seeds

@@ -48,7 +48,7 @@ type Sample struct {
 	Error   string        `json:"error,omitempty"` // see [cause.LastError]
 	Verdict Verdict       `json:"verdict"`
 	Steps   uint64        `json:"steps"`
-	Took    time.Duration `json:"took"`
+	Took    time.Duration `json:"took"`            // real time
 	After   string        `json:"after,omitempty"` // the failure of the seed that came first, if this is a later one
 
 	Presumed bool `json:"presumed,omitempty"` // see [event.Failure]

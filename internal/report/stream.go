@@ -23,13 +23,44 @@ import (
 // and new kinds of entries do not change it.
 const StreamVersion = 1
 
-// An Entry is one line of the results stream. One of the fields after Shard is set, and
-// Exited may accompany Sweep.
+// An Entry is one line of the results stream, which -dst.json=FILE appends to the file as JSON lines.
+// Several packages can share a file if its path is absolute. Readers must ignore unknown fields and
+// unknown lines. Take the verdict from go test or dst report, since a test can also fail outside its seeds.
+//
+// One of the fields after Shard is set, and Exited may accompany Sweep. A sweep, which is one call of
+// dst.Run, writes its lines in this order:
+//
+//  1. Plan.
+//  2. For each seed, in the order of the seeds: Started, a Sample for each distinct failure, and Ended.
+//     If a worker process runs the seed, Started is written only with the result.
+//  3. A Finding for each diagnosis, and a Report for each cause. dst report groups the failures by
+//     their samples and findings.
+//  4. Points, under -dst.points.
+//  5. Sweep, also after an interrupt. It is written when the next sweep begins or the tests end.
+//
+// An Outside line can appear anywhere. If the seeds are divided into shards, Exited is on the line of
+// the package's last Sweep. For several packages and an absolute path, dst test also writes two lines
+// with the package "..." ([AllPackages]): one at the start, which has none of the fields after Shard,
+// and one at the end, which has Exited if all packages have run.
+//
+// Durations are in nanoseconds. They are virtual time, except for CPU times and [Sample.Took].
+//
+// Entries contain these types of other packages, whose paths are below github.com/dstkit/dst/internal.
+// Use go doc -all on a package to see the values of its enumerations.
+//
+//	base/dialect      Seeds, Span
+//	base/notice       ID, Notice, Tally
+//	event             Failure, Frame, Identity
+//	event/cause       Example, Requirements, Symptom
+//	event/errlog      Error
+//	event/trial       Work
+//	fault/point       Family, Kind, Name, Need
+//	kernel/installed  Manifest, Binary
 type Entry struct {
 	// Private means that a hunt reads the entry. Its baseline may name a failure with its secrets.
 	Private bool `json:"-"`
 
-	Version int    `json:"version"`
+	Version int    `json:"version"` // [StreamVersion]
 	Package string `json:"package"`
 	Test    string `json:"test"`
 	Shard   uint64 `json:"shard,omitempty"` // from 1, if the sweep is divided
@@ -51,6 +82,7 @@ type Entry struct {
 const AllPackages = "..."
 
 // A Plan is the first entry of a sweep. It records which results belong together, and what is missing.
+// If results have no Plan, dst report cannot detect a missing shard in them.
 type Plan struct {
 	Call   int           `json:"call,omitempty"` // earlier calls of dst.Run by the same test
 	Code   Code          `json:"code"`
@@ -67,7 +99,7 @@ type Plan struct {
 
 	Open      bool `json:"open,omitempty"`      // the sweep can be complete without all its seeds
 	Brief     bool `json:"brief,omitempty"`     // passing seeds have no entries
-	Diagnosis bool `json:"diagnosis,omitempty"` // it diagnoses the seeds of other results, and runs none
+	Diagnosis bool `json:"diagnosis,omitempty"` // under -dst.diagnose: it diagnoses the seeds of other results, and runs none
 	Watched   bool `json:"watched,omitempty"`   // each failure outside the seeds has an Outside entry
 }
 
@@ -101,6 +133,7 @@ func (c Code) String() string {
 }
 
 // Outside describes a failure of a test binary that none of its sweeps shows.
+// That includes the failure of an ordinary test or of a build.
 type Outside struct {
 	Message string `json:"message"`
 	Killed  bool   `json:"killed,omitempty"` // by a signal, so further tests may not have run
@@ -139,16 +172,16 @@ type Seed struct {
 	Replay   Replay          `json:"replay,omitempty"` // only for a saved failure
 	Verdict  Verdict         `json:"verdict"`
 	Failures []event.Failure `json:"failures,omitempty"`
-	Gaps     []string        `json:"notSimulated,omitempty"`
+	Gaps     []string        `json:"notSimulated,omitempty"` // the features that the run used and dst does not simulate
 	Notices  []notice.ID     `json:"notices,omitempty"`
 	CutShort bool            `json:"cutShort,omitempty"` // by a known failure
-	Strategy string          `json:"strategy,omitempty"`
-	Profile  string          `json:"profile,omitempty"` // of Chaos
+	Strategy string          `json:"strategy,omitempty"` // of the scheduler
+	Profile  string          `json:"profile,omitempty"`  // of the last call of Chaos
 
-	Fingerprint uint64        `json:"fingerprint,string"`
-	Steps       uint64        `json:"steps"`
-	Elapsed     time.Duration `json:"elapsed"`           // virtual time
-	Stalled     time.Duration `json:"stalled,omitempty"` // the part of it in which a goroutine was stalled
+	Fingerprint uint64        `json:"fingerprint,string"` // of the run; a decimal string in JSON
+	Steps       uint64        `json:"steps"`              // of the scheduler
+	Elapsed     time.Duration `json:"elapsed"`            // virtual time
+	Stalled     time.Duration `json:"stalled,omitempty"`  // the part of it in which a goroutine was stalled
 }
 
 // SeedOf returns the result of a run.
@@ -174,6 +207,7 @@ func SeedOf(o *trial.Outcome, saved bool) Seed {
 }
 
 // A Sweep counts the seeds of one call of dst.Run.
+// Failures has an entry for each row of the table of failures that the sweep prints.
 type Sweep struct {
 	Seeds      uint64 `json:"seeds"` // requested
 	Ran        uint64 `json:"ran"`

@@ -10,17 +10,17 @@ import (
 
 // A Trial is an experiment of dst hunt -requests whose result differs from that of the clean runs.
 type Trial struct {
-	ID       string         `json:"id"`   // the value of -trial
-	Kind     string         `json:"kind"` // as in a baseline
-	Summary  string         `json:"summary"`
-	Requests []TrialRequest `json:"requests"` // the request, and its rival or its retry
-	Steps    []TrialStep    `json:"steps"`    // in the order in which they were sent
-	Expected []string       `json:"expected,omitempty"`
-	Found    []string       `json:"found,omitempty"`
-	Remedy   string         `json:"remedy,omitempty"`
-	Output   []string       `json:"output,omitempty"` // the last lines of the service
+	ID       string         `json:"id"`                 // the value of -trial
+	Kind     string         `json:"kind"`               // as in a baseline
+	Summary  string         `json:"summary"`            // what the trial did
+	Requests []TrialRequest `json:"requests"`           // the request, and its rival or its retry
+	Steps    []TrialStep    `json:"steps"`              // in the order in which they were sent
+	Expected []string       `json:"expected,omitempty"` // the rows and other effects that only the clean runs have
+	Found    []string       `json:"found,omitempty"`    // those that only the trial has
+	Remedy   string         `json:"remedy,omitempty"`   // advice on how to fix the bug
+	Output   []string       `json:"output,omitempty"`   // the last lines of the service
 
-	Priority string   `json:"priority,omitempty"` // as -fail-on accepts it
+	Priority string   `json:"priority,omitempty"` // "high", "medium", "low" or "warning", as -fail-on accepts it
 	Subjects []string `json:"subjects,omitempty"` // the tables, columns and calls that differ
 	Rule     string   `json:"rule,omitempty"`     // that has lowered the finding to a warning
 	Reason   string   `json:"reason,omitempty"`   // of that rule

@@ -11,16 +11,16 @@ import (
 type Tally struct {
 	ID      ID       `json:"id"`
 	Message string   `json:"message"` // of the first
-	Topic   string   `json:"topic"`
+	Topic   string   `json:"topic"`   // the message without the name of its host
 	Hosts   []string `json:"hosts,omitempty"`
 
 	// These fields are zero for a notice that is not about a seed.
-	Seeds   uint64   `json:"seeds,omitempty"`
-	Seed    uint64   `json:"seed,omitempty"` // the first
+	Seeds   uint64   `json:"seeds,omitempty"` // the number that had the notice
+	Seed    uint64   `json:"seed,omitempty"`  // the first
 	Details []Detail `json:"details,omitempty"`
 
-	Action   Action `json:"action,omitempty"`   // once the test has ended
-	Harmless bool   `json:"harmless,omitempty"` // it is a hint that a passing run has had
+	Action   Action `json:"action,omitempty"`   // "show", "hide" or "fail", once the test has ended
+	Harmless bool   `json:"harmless,omitempty"` // it is a hint that a passing run has had, as by using a feature that is not simulated
 }
 
 // A Detail is a [Notice.Detail], with the first seed that had it.

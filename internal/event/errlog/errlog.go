@@ -28,7 +28,7 @@ type Error struct {
 	Kind    Kind     `json:"kind"`
 	Pattern string   `json:"pattern"` // has a "*" in place of each variable part
 	Example string   `json:"example"`
-	Sources []string `json:"sources"`          // the first operations or hosts, in sorted order
+	Sources []string `json:"sources"`          // the first four operations or hosts, in sorted order
 	Server  bool     `json:"server,omitempty"` // only installed servers have logged it
 }
 

@@ -51,7 +51,7 @@ type Finding struct {
 	Share float64        `json:"share,omitempty"` // of the seeds that fail, from 0 to 1; the largest of its tests
 
 	// Kind is set if the finding is flaky or clock-sensitive. Tests that fail on the same line for
-	// different kinds of reason have separate findings.
+	// different kinds of reason have separate findings. In JUnit, it is the type of the failures.
 	Kind report.Flakiness `json:"kind,omitempty"`
 
 	// Chance estimates the share of real runs that fail, if Kind is the clock; the largest of its tests.
@@ -63,6 +63,10 @@ type Finding struct {
 }
 
 // An Occurrence is the report of a finding in one test.
+//
+// In a hunt, the embedded report has the failing Seeds, the Seed that is described, and that seed's
+// Failures and Diagnosis. The Text of a failure is its Message without the source line. Under
+// dst hunt -requests, each occurrence is a request: Test is its title, and Trial is set.
 type Occurrence struct {
 	report.Report
 	Subtest  string `json:"subtest,omitempty"` // the rest of the name, after Test and a slash
@@ -172,15 +176,15 @@ type Reason string
 
 // The reasons.
 const (
-	ToolError     Reason = "error"
-	NotBuilt      Reason = "not-built"
-	NoTests       Reason = "no-tests"
-	NoPoints      Reason = "no-points"
-	Unfinished    Reason = "unfinished"
-	Unsupported   Reason = "unsupported"
+	ToolError     Reason = "error"       // dst itself failed
+	NotBuilt      Reason = "not-built"   // the tests of a package do not build or start
+	NoTests       Reason = "no-tests"    // no test or request was selected, or none passed
+	NoPoints      Reason = "no-points"   // -faults or -requests found nothing to try
+	Unfinished    Reason = "unfinished"  // some seeds, orders, faults or trials did not run
+	Unsupported   Reason = "unsupported" // a test needs something that is not simulated
 	Interrupted   Reason = "interrupted"
-	AlwaysFails   Reason = "always-fails"
-	NotReproduced Reason = "not-reproduced"
+	AlwaysFails   Reason = "always-fails"   // a test fails under every seed
+	NotReproduced Reason = "not-reproduced" // a failure did not recur in a rerun
 )
 
 // An Omission is requested work that was not done.

@@ -24,22 +24,7 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A saved failure is a text file:
-//
-//	dst saved failure 15
-//	# under 12 of 500 seeds
-//	# the message of the failure
-//	failure panic "shop.Begin" "" "shop.go" 13 "cannot begin"
-//	a line for each step of a point.Scenario
-//	chaos 2
-//	the lines of a trial.Plan
-//	schedule pos
-//	profile lines
-//	avoid "disk-error at /data/*.idx"
-//	stalls 50ms
-//	binary 5f1c2a9e0b7d4c33 "postgres"
-//	real entry 0000000000000000 "/usr/lib/ssl/openssl.cnf"
-//	end
+// The package comment describes the lines of a saved failure.
 //
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
