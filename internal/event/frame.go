@@ -73,11 +73,25 @@ func (f Frame) directory() string {
 	switch {
 	case pkg == "", strings.HasSuffix(f.File, "_test.go"), pkg+".test" == linked.TestBuild.Path:
 		return ""
-	case pkg == "main": // its import path is not in the binary
-		parent, own := path.Split(path.Dir(f.File))
-		return path.Join(path.Base(parent), own)
+	case pkg == "main":
+		return mainDirectory(path.Dir(f.File))
 	}
 	return strings.TrimPrefix(pkg+"/", modules[0]+"/")
+}
+
+// mainDirectory returns a main package's directory within its module. Its frames lack the import path, so
+// that comes from the program whose path fits best. Without one, the last two elements have to do.
+func mainDirectory(dir string) string {
+	var fits []string
+	for _, p := range linked.Programs {
+		if within := strings.TrimPrefix(p.Path, p.Build.Main.Path); strings.HasSuffix(dir, within) {
+			fits = append(fits, strings.TrimPrefix(within, "/"))
+		}
+	}
+	if len(fits) == 0 {
+		return path.Join(path.Base(path.Dir(dir)), path.Base(dir))
+	}
+	return slices.MaxFunc(fits, func(a, b string) int { return len(a) - len(b) })
 }
 
 // Func returns the function's name without the directory of its package.

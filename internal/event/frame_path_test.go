@@ -1,6 +1,11 @@
 package event
 
-import "testing"
+import (
+	"runtime/debug"
+	"testing"
+
+	"github.com/dstkit/dst/internal/base/linked"
+)
 
 func TestPath(t *testing.T) {
 	for want, f := range map[string]Frame{
@@ -16,6 +21,22 @@ func TestPath(t *testing.T) {
 	} {
 		if got := f.Path(); got != want {
 			t.Errorf("%+v: got %q, want %q", f, got, want)
+		}
+	}
+}
+
+// The directories above a program's module are not a part of its paths.
+func TestPathInProgram(t *testing.T) {
+	defer func(programs []*linked.Program) { linked.Programs = programs }(linked.Programs)
+	build := &debug.BuildInfo{Main: debug.Module{Path: "example.com/bank"}}
+	linked.Programs = []*linked.Program{
+		{Path: "example.com/bank", Build: build},
+		{Path: "example.com/bank/worker", Build: build},
+		{Path: "example.com/bank/tools/cmd/worker", Build: build},
+	}
+	for _, want := range []string{"main.go", "worker/main.go", "tools/cmd/worker/main.go"} {
+		if got := (Frame{"main.run", "/home/ann/checkout/" + want, 7}).ShortFile(); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
