@@ -92,7 +92,7 @@
 // On a host, os.Exit and log.Fatal end only its process, and [Host.Err] returns the status. A system call
 // that is not simulated returns an error to Go code, and does not itself fail the seed.
 //
-// Run prints the first failure of each check at once, with the command that reruns it. It then
+// Run names the place of each new failure at once, with the command that reruns it. It then
 // minimizes and diagnoses the failures. The test's output ends with one block for each cause: the
 // failure, its seeds, the explanation, and the paths of a text report and an HTML page. With go
 // test's -artifacts, these files are artifacts of the test; otherwise they are in a directory dst-…

@@ -1,4 +1,4 @@
-# The suite recipes of .ci/long, which sources this file. It follows docs/shards.md with the test of Serf
+# The suite recipes of .ci/long, which sources this file. It follows examples/ci/README.md with the test of Serf
 # v0.9.2, in namespaces that have no network. DST_SEEDS selects the seeds (default 96).
 
 recipes() (
@@ -27,9 +27,9 @@ follow_recipes() {
 	ssh_sweep
 }
 
-# block PAGE LANGUAGE HEADING prints the first block of code in a section of the manual.
+# block LANGUAGE HEADING prints the first block of code in a section of the recipes.
 block() {
-	sed -n "/^## $3\$/,\$p" "${repo:-.}/docs/$1" | sed -n "/^\`\`\`$2\$/,/^\`\`\`\$/{/^\`\`\`\$/q;/^\`\`\`/!p}" |
+	sed -n "/^## $2\$/,\$p" "${repo:-.}/examples/ci/README.md" | sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`\$/q;/^\`\`\`/!p}" |
 		sed "s/seeds=100000/seeds=${seeds:-100000}/"
 }
 
@@ -86,7 +86,7 @@ start_slurm() {
 
 # The shards give the causes of one machine, and each cause has one report and one saved failure.
 slurm_sweep() {
-	exits 1 bash -ec "$(block shards.md sh Slurm)"
+	exits 1 bash -ec "$(block sh Slurm)"
 	cd store
 	sed -n '/^ *seeds  minimized/,$p' results/report.txt
 	[ "$(squeue -h -t all -r -o %N | sort -u | xargs)" = 'n1 n2' ]
@@ -104,7 +104,7 @@ slurm_sweep() {
 slurm_faults() {
 	local array
 	mkdir results
-	eval "$(block shards.md sh Slurm | sed -n '/^array=/{N;s/array=1-8/array=101-108/p}')"
+	eval "$(block sh Slurm | sed -n '/^array=/{N;s/array=1-8/array=101-108/p}')"
 	await grep -q '"ended"' results/101.json
 	scontrol requeue "${array}_101"
 	await grep -q '"ended"' results/103.json
@@ -127,6 +127,6 @@ ssh_sweep() {
 	mount --bind "$dir/run" /run
 	mount --bind "$dir/home" ~root
 	"$(command -v sshd)" -f /dev/null -h "$dir/key" -o ListenAddress=127.0.0.1
-	bash -c "$(block shards.md sh 'A few machines with ssh')" || true
+	bash -c "$(block sh 'A few machines with ssh')" || true
 	causes 1 sweep.log | diff undiagnosed.txt -
 }

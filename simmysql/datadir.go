@@ -117,7 +117,7 @@ func (s *Server) migrate() {
 		for _, step := range s.config.steps {
 			if err := s.apply(c, step); err != nil {
 				if strings.Contains(err.Error(), "Unknown collation: 'utf8mb4_0900_") {
-					err = fmt.Errorf("%w; MariaDB 10 lacks the collations of MySQL 8, so install that (docs/mysql.md)", err)
+					err = fmt.Errorf("%w; MariaDB 10 lacks the collations of MySQL 8, so install that (docs/databases.md)", err)
 				}
 				return fmt.Errorf("%s failed: %w", step.File, err)
 			}

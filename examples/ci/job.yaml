@@ -1,4 +1,4 @@
-# A Kubernetes job for a sweep. docs/shards.md in dst's repository explains it.
+# A Kubernetes job for a sweep. examples/ci/README.md in dst's repository explains it.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -93,7 +93,7 @@ func (t *Test) advice() string {
 		return clusterAdvice
 	}
 	if t.endsAtRequests() {
-		return "Fix that, or send a valid request in the test: see docs/core.md in dst's source."
+		return "Fix that, or send a valid request in the test: see docs/writing-tests.md in dst's source."
 	}
 	var b strings.Builder
 	o := t.seen
@@ -111,13 +111,13 @@ func (t *Test) advice() string {
 	for _, d := range o.Plan.Servers {
 		if !slices.Contains(started, d.Kind) {
 			started = append(started, d.Kind)
-			fmt.Fprintf(&b, ".\nThe test starts %s with %s; for its options, see %s", d.Kind.Title(), packageOf(d.Kind), pagesFor(d.Kind))
+			fmt.Fprintf(&b, ".\nThe test starts %s with %s; for its options, see docs/databases.md", d.Kind.Title(), packageOf(d.Kind))
 		}
 	}
 	for _, server := range customary.Servers {
 		dialed := slices.ContainsFunc(o.Dials, func(d discover.Dial) bool { return d.Network == "tcp" && d.Port == server.Port() })
 		if !slices.Contains(started, server) && dialed {
-			fmt.Fprintf(&b, ".\nIf it needs %s, pass that server's address with a host name, or start it with %s: see %s", server.Title(), packageOf(server), pagesFor(server))
+			fmt.Fprintf(&b, ".\nIf it needs %s, pass that server's address with a host name, or start it with %s: see docs/databases.md", server.Title(), packageOf(server))
 		}
 	}
 	what, command := t.nextCommand()
@@ -134,13 +134,6 @@ func mayHavePeers(o *discover.Observation) bool {
 		}
 	}
 	return false
-}
-
-func pagesFor(server customary.Server) string {
-	if server == customary.MySQL {
-		return "docs/databases.md and docs/mysql.md"
-	}
-	return "docs/databases.md"
 }
 
 // An unfinished test has a checksum, by which init knows that it holds none of the user's work.

@@ -43,14 +43,14 @@ var rules = []rule{
 			{Needed: true, Troubled: true}, {Needed: true, Troubled: true, Main: Function}, {Needed: true, BadDisk: true, Task: Exiting},
 			{Needed: true, Troubled: true, UnderChaos: true, Looping: true, Task: Awaited},
 		}, Verdict{Host: Restart, Seed: Excused}},
-	{"exits abnormally without one", exits,
+	{"exits abnormally without an excuse", exits,
 		when{{}, {Main: Function}, {Main: NoMain}, {UnderChaos: true, Target: true}, {Late: true}, {Initializing: true}, {Policy: Always, Looping: true}},
 		Verdict{Seed: Unexpected}},
-	{"returns an error without one, or panics", slices.Concat(errs, panics),
+	{"returns an error from main without an excuse, or panics", slices.Concat(errs, panics),
 		when{{Main: Function}, {Asked: Signal}, {UnderChaos: true, Target: true}, {Policy: Always}, {Starting: true}, {Late: true}}, Verdict{Seed: Fails}},
-	{"is crashed, or stopped without the check `Stops`", slices.Concat(succeeds, errs, exits, signaled, crashed, killed),
+	{"is killed by a fault, or is stopped in a test without the check `Stops`", slices.Concat(succeeds, errs, exits, signaled, crashed, killed),
 		when{{Asked: Stop}, {Asked: Stop, Policy: Always}, {Asked: Stop, Task: Exiting}}, Verdict{}},
-	{"returns nil or exits with status 0, and is not needed", succeeds,
+	{"ends successfully, unless it is a server during a workload or Chaos", succeeds,
 		when{{}, {Troubled: true, Task: Awaited}, {Needed: true, Asked: Signal}, {Needed: true, Policy: Never}}, Verdict{Host: Done}},
 
 	// Servers that end successfully.

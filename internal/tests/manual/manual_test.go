@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/dstkit/dst/passes"
 )
 
@@ -105,7 +107,7 @@ func TestLinks(t *testing.T) {
 func TestReferencesFromCode(t *testing.T) {
 	reference := regexp.MustCompile(`\bdocs/[\w/-]+\.md(#[\w-]+)?`)
 	for _, file := range files(t, ".go", ".txt", ".tmpl", ".sh", ".json", "") {
-		if strings.HasPrefix(file, "internal/tests/manual/") {
+		if strings.HasPrefix(file, "internal/tests/manual/") || file == ".ci/examples" { // that reads the last release's pages
 			continue
 		}
 		for _, link := range reference.FindAllString(read(t, file), -1) {
@@ -131,7 +133,7 @@ func TestExcerpts(t *testing.T) {
 			sources = append(sources, unindent(read(t, file)))
 		}
 	}
-	for _, page := range []string{"README.md", "docs/recipes.md", "examples/udpservice/README.md"} {
+	for _, page := range []string{"README.md", "examples/recipes/README.md", "examples/udpservice/README.md"} {
 		blocks := slices.DeleteFunc(parse([]byte(read(t, page))).Blocks, func(b Block) bool { return b.Language != Go })
 		if len(blocks) == 0 {
 			t.Errorf("%s has no Go code", page)
@@ -166,5 +168,18 @@ func TestTroubleshootingQuotesMessages(t *testing.T) {
 		if !slices.ContainsFunc(sources, func(s string) bool { return strings.Contains(s, row[1]) && literal.MatchString(s) }) {
 			t.Errorf("no string in the source contains %q", row[1])
 		}
+	}
+}
+
+// Coding agents find the skill by its front matter, which a reflowed paragraph would destroy.
+func TestSkillHasFrontMatter(t *testing.T) {
+	rest, starts := strings.CutPrefix(read(t, "skills/dst/SKILL.md"), "---\n")
+	head, _, ends := strings.Cut(rest, "\n---\n")
+	if !starts || !ends {
+		t.Fatal("expected YAML between two lines of --- at the start of the skill")
+	}
+	var skill struct{ Name, Description string }
+	if err := yaml.Unmarshal([]byte(head), &skill); err != nil || skill.Name != "dst" || skill.Description == "" {
+		t.Errorf("got %+v and the error %v, want the name dst and a description", skill, err)
 	}
 }
