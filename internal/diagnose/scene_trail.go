@@ -82,7 +82,7 @@ func (s *scene) trailsOfWords() (list []*trail) {
 		} else {
 			continue
 		}
-		isID := len(word) >= longValue && !s.failure.EndsProcess() // it is news if that cannot be followed
+		isID := len(word) >= longValue && !s.failure.EndsProcess() && !s.failure.Recovered // it is news if that cannot be followed
 		if n := len(t.carriers); (n > 0 || isID) && n <= most {
 			list = append(list, t)
 		}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"os"
@@ -286,6 +287,19 @@ func init() {
 	seen("encoded-id", scenario{
 		body: relayed(0, func(id int) string { return strings.Repeat("o", id) }),
 		want: []string{"4 could not be followed"}, not: []string{"went from"},
+	})
+	seen("recovering-function", scenario{
+		body: func(w *dst.World) {
+			w.Host("api", func() error {
+				go func() {
+					defer func() { log.Print(recover()) }()
+					panic("no such order")
+				}()
+				select {}
+			})
+			time.Sleep(time.Second)
+		},
+		want: []string{"recovered by"}, not: []string{"could not be followed"},
 	})
 	seen("value-in-flight", scenario{
 		body: func(w *dst.World) {
