@@ -222,7 +222,12 @@ func init() {
 			time.Sleep(50 * time.Millisecond)
 			outside <- 1
 		}()
+		runs := 0
 		dst.Run(t, func(w *dst.World) {
+			if runs++; runs > 1 { // nothing would wake this run
+				fmt.Println("the body runs again")
+				return
+			}
 			go func() {
 				for {
 					time.Sleep(time.Millisecond)
@@ -244,7 +249,7 @@ func TestStopped(t *testing.T) {
 	child.Run(t, "deadlock").Has(t, "seed 1 failed at 0.0", "deadlock: every goroutine waits and no event is pending", "chan receive", "rerun: ")
 	child.Run(t, "deadlock on a host").Has(t, "dst.(*Host).Do").HasNot(t, "internal/world.(*Host).await")
 	child.Run(t, "limit").Has(t, "still running after 1m0s of virtual time", "sleep", "rerun: ")
-	child.Run(t, "escape").Has(t, "escape: a goroutine outside of the simulation", "rerun: ")
+	child.Run(t, "escape", "-dst.shrink=1m").Has(t, "escape: a goroutine outside of the simulation", "rerun: ").HasNot(t, "the body runs again")
 	child.Run(t, "bodypanic", "-test.v").Has(t, "the test itself panicked: seed 1 is bad", "run_sim_test.go:", "before", "seed 2 is bad", "--- FAIL: TestChild/seed=2").HasNot(t, "dst.panicked")
 }
 
