@@ -140,7 +140,7 @@ var failures = map[string]struct {
 		time.Sleep(time.Second)
 		h.Boot(dst.Main(first))
 	}, []string{"on host a failed (exit status 1)", "unknown command"}},
-	"panic": {func(w *dst.World) { w.Host("a", dst.Main(first, "panic")) }, []string{"host a panicked: on request", "main.main  mains/first/main.go:"}},
+	"panic": {func(w *dst.World) { w.Host("a", dst.Main(first, "panic")) }, []string{"host a panicked: on request", "main.main  testdata/mains/first/main.go:"}},
 	"exit in Do": {func(w *dst.World) {
 		w.Host("a", dst.Main(first, "serve")).Do(func() { os.Exit(3) })
 	}, []string{"Host.Do did not finish", "exit status 3"}},
