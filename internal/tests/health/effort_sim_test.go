@@ -44,6 +44,9 @@ func busyService(w *dst.World, checks dst.Checks, do func(context.Context, dst.C
 }
 
 func TestLargeRunFindsALeakOnEveryRequest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	for name, firstSeed := range map[string]uint64{"in a thorough seed": 1, "in another": 2} {
 		t.Run(name, func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {

@@ -75,6 +75,9 @@ func panicsLate(late bool) {
 }
 
 func TestFailureInRepetitionCounts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	for name, test := range map[string]func(*dst.World) repeated{
 		"panic of the server": func(*dst.World) repeated { return repeated{serve: panicsLate} },
 		"panic of an operation": func(*dst.World) repeated {
@@ -141,6 +144,9 @@ func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
 
 // These checks hold only outside of the test's faults, which the repetitions bring back.
 func TestRepeatedFaultsDoNotFailLaterChecks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	t.Run("operation", func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			repeated{

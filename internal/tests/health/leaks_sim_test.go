@@ -212,6 +212,9 @@ func TestUnclosedBody(t *testing.T) {
 
 // A finalizer ends the goroutine of a handle that the program has dropped. The bug keeps the handle.
 func TestFinalizerEndsGoroutine(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	type handle struct{ stop chan struct{} }
 	for name, run := range map[string]func(stop chan struct{}){"blocked": func(stop chan struct{}) { <-stop }, "on a ticker": heartbeat} {
 		test := func(bug bool) func(*dst.World) {
@@ -237,6 +240,9 @@ func TestFinalizerEndsGoroutine(t *testing.T) {
 
 // A janitor ends once its weak pointer is nil. The bug keeps the cache.
 func TestWeakPointerEndsGoroutine(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	test := func(bug bool) func(*dst.World) {
 		return alone(func(*dst.World) func(int) error {
 			var kept []*[100]int

@@ -145,6 +145,9 @@ func TestUsualErrorMustNotSurge(t *testing.T) {
 
 // Reads of the keys whose writes have failed stay frequent for as long as nothing else is written.
 func TestFailedWritesAreNoSurge(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	dst.Run(t, func(w *dst.World) {
 		store := w.Host("backend", backend).WaitTCP(7)
 		stored := []bool{false, true, true, true, true, true, true, true}

@@ -38,6 +38,9 @@ func refused(w *dst.World, h *dst.Host, psql, address string) {
 }
 
 func TestRoles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots several servers")
+	}
 	psql := sibling(t, "postgres", "psql")
 	const admin, app, other = `ad "min", é`, "all", `o'ther/db #1`
 	opts := simpostgres.Options{
@@ -117,6 +120,9 @@ func TestPlannedStop(t *testing.T) {
 }
 
 func TestReplicaHasCaughtUp(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots several servers")
+	}
 	psql := sibling(t, "postgres", "psql")
 	opts := simpostgres.Options{Settings: map[string]string{"wal_keep_size": "0", "synchronous_commit": "off", "wal_writer_delay": "10s"}}
 	dst.Run(t, func(w *dst.World) {

@@ -15,6 +15,9 @@ import (
 
 // After a failed read of its snapshot, Redis checks the file, finds it intact and exits with status 0.
 func TestRedisRestartsAfterAFailedLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots several servers")
+	}
 	cli := sibling(t, "redis-server", "redis-cli")
 	reload := func(inject func(*dst.World, *dst.Host)) func(*dst.World) {
 		return func(w *dst.World) {

@@ -196,6 +196,9 @@ func TestLeakIsConfirmedOnce(t *testing.T) {
 }
 
 func TestSweepWastesNoSeed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	r := child.RunIn(t, dir, "uneven seeds", []string{"MARKS=" + dir}, "-dst.budget=1s", "-dst.workers=2").Passes(t)
@@ -244,6 +247,9 @@ func TestCommandDiagnosesALaterFailure(t *testing.T) {
 }
 
 func TestVerificationObeysItsBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	p := newProject(t, "panics after crash")
 	p.run().Has(t, "saved seed")

@@ -288,6 +288,9 @@ func TestRowIsSplitByFaults(t *testing.T) {
 }
 
 func TestRowIsSplitByLines(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "two files", nil, diagnosed).Has(t).HasNot(t, " also ")
 	rowsOf(t, r, 2)
@@ -295,6 +298,9 @@ func TestRowIsSplitByLines(t *testing.T) {
 }
 
 func TestUpdateInPlaceHasOneRow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "in place", nil, diagnosed).Has(t)
 	rowsOf(t, r, 1)
@@ -302,6 +308,9 @@ func TestUpdateInPlaceHasOneRow(t *testing.T) {
 }
 
 func TestRowsAreJoinedByCause(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	rowsOf(t, child.RunIn(t, dir, "three checks", nil).Has(t), 3)
@@ -404,11 +413,17 @@ func TestNeededCrashesAreNoShifters(t *testing.T) {
 }
 
 func TestDiskErrorOutranksRestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	child.RunIn(t, t.TempDir(), "error and restart", nil, diagnosed).Has(t, "It fails because store's disk")
 }
 
 func TestRerunsWaitBriefly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	run := func(needs string) child.Result {
 		env := []string{"NEEDS=" + needs}

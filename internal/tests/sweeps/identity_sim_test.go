@@ -141,6 +141,9 @@ func TestEachCauseHasOneRowAndItsOwnPattern(t *testing.T) {
 }
 
 func TestSearchKeepsTheFileOfAnotherBug(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	const saved = "testdata/dst/TestChild/1"
 	for _, released := range []bool{false, true} {
 		p := newProject(t, "two panics")

@@ -83,6 +83,9 @@ func thisLine() string {
 }
 
 func TestLaterFailureHasRow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	for message := range laterFailures {
 		r := child.RunEnv(t, "later", []string{"LATER=" + message}).Has(t)
 		if !regexp.MustCompile(`\n +1 +\(7\) .*` + message + `.* \(follows another failure\)\n`).MatchString(r.Out) {

@@ -30,6 +30,9 @@ func init() {
 }
 
 func TestOldScenarioThatPassesIsSearched(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	const name = "testdata/dst/TestChild/1"
 	const content = `
@@ -77,6 +80,9 @@ func TestOldFailureThatFailsIsRenewed(t *testing.T) {
 }
 
 func TestFruitlessSearchKeepsOldFuzzInput(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	p := oldProject(t, "lose")
 	p.run("FIXED=1", "-test.run=FuzzLose", "-test.v").Passes(t).

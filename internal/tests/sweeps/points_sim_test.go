@@ -97,6 +97,9 @@ func TestPointsOfSweep(t *testing.T) {
 }
 
 func TestPointsSurviveCrash(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
 		r, got, _ := sweepPoints(t, "TROUBLE=1", "-dst.points", workers)
 		if r.Has(t, "no good", " in 59 seeds", "in 58 passing seeds", "4 seeds (-dst.seed=10) kv: dropped"); !slices.Equal(got.Seeds, [][2]uint64{{1, 29}, {31, 60}}) {

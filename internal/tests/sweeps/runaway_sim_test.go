@@ -168,6 +168,9 @@ func TestAdvisedLimitHoldsTheObject(t *testing.T) {
 
 // One worker prints its failure while the other uses up the budget. On a busy machine, it may not get to.
 func TestAnnouncedFailureOutlastsBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	r := child.Run(t, "failure behind slow seed", "-dst.budget=200ms", "-dst.workers=2")
 	if r.Failed != strings.Contains(r.Out, "seed 3 failed") {
 		t.Errorf("the verdict contradicts the output:\n%s", r.Out)

@@ -156,6 +156,9 @@ func TestSavedRunHasAnotherFailure(t *testing.T) {
 
 // A sweep repeats its first run at the end. By then, it may have replaced the file of that run.
 func TestReplacedFileIsNoCache(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	const file = "testdata/dst/TestChild/1"
 	p := newProject(t, "three checks")

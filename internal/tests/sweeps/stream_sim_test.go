@@ -180,6 +180,9 @@ func TestContinueMinimizing(t *testing.T) {
 }
 
 func TestDiagnosisIsIndependentOfWorkers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	alone, parallel := newProject(t, "lossy"), newProject(t, "lossy")
 	_, a := alone.results("-dst.seeds=2", "-dst.workers=0")

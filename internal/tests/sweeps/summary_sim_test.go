@@ -35,6 +35,9 @@ func TestSummary(t *testing.T) {
 }
 
 func TestExplanationIsOnLastScreen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	for v, want := range map[string]int{"false": 1, "true": 200, "test2json": 200} {
 		r := newProject(t, "many").run("-test.v="+v).Has(t).HasNot(t, "output.go:", "harness.go:", "cause.go:")

@@ -133,6 +133,9 @@ func openTerminal(t *testing.T) (person, program *os.File) {
 // A long sweep has a line on the terminal that the dst command names, though go test reads
 // what the tests print.
 func TestProgress(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	terminal, end := openTerminal(t)
 	cmd := child.Command(t, "sweep", []string{"DST_TERMINAL=" + end.Name()})
 	if err := cmd.Start(); err != nil {
