@@ -10,7 +10,7 @@ import (
 // A Size is the most bytes that dst reads of some kind of input.
 type Size int64
 
-// The sizes are far above those of real files. See docs/formats.md.
+// The sizes are far above those of real files. README.md lists them.
 const (
 	Results       Size = 16 << 30  // which are read line by line
 	ResultsLine   Size = 32 << 20  // one entry
