@@ -163,7 +163,11 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	defer w.checks.begin()()
 	pending := &openWait{name: name, within: within, start: start, failure: failedCheck("")}
 	defer w.checks.beginWait(pending)()
-	stopWatch := w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(errNotReturned) })
+	stopWatch := w.checks.watchOvertime(end, func() event.Failure {
+		f := pending.timeout(errNotReturned)
+		f.Attempt = pending.attempt
+		return f
+	})
 	defer stopWatch()
 	for {
 		began := w.sw.Elapsed()

@@ -18,12 +18,13 @@ type openWait struct {
 	name    string
 	within  time.Duration
 	start   time.Duration
-	failure event.Failure // has only the place of the call, and the latest attempt
+	failure event.Failure // has only the place of the call
 
 	// These fields are used in kernel context.
 	process   *sched.Process
 	goroutine uint32
-	last      error // of its attempts, or nil
+	last      error         // of its attempts, or nil
+	attempt   event.Attempt // the latest that has failed
 	expired   bool
 }
 
@@ -61,7 +62,7 @@ func (c *checks) beginWait(p *openWait) (end func()) {
 func (c *checks) noteAttempt(p *openWait, began time.Duration) {
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	p.failure.Attempt = event.Attempt{Goroutine: p.goroutine, Began: began, Ended: c.w.sw.Elapsed()}
+	p.attempt = event.Attempt{Goroutine: p.goroutine, Began: began, Ended: c.w.sw.Elapsed()}
 }
 
 // expire records the failure of the calling goroutine's wait, and ends the goroutine. If that is not the
@@ -70,6 +71,7 @@ func (c *checks) expire(p *openWait, err error) {
 	w := c.w
 	f := p.timeout(err)
 	sched.EnterCall()
+	f.Attempt = p.attempt
 	p.expired = true
 	w.out.WaitBegan = p.start
 	endsBody := !w.status.cleanedUp && w.waits.awaited(w.status.body) == p.goroutine
@@ -135,6 +137,7 @@ func (c *checks) blameWait(hang event.Failure) event.Failure {
 	}
 	p := c.waits[i]
 	f := p.timeout(p.last)
+	f.Attempt = p.attempt
 	f.Waited = c.w.sw.Elapsed() - p.start
 	f.Message = fmt.Sprintf("%v: %q still false after %s, at the run's limit of %v: %v", f.Place, p.name, text.Span(f.Waited), hang.Waited, p.last)
 	if f.Waited < limit.TCPGivesUp { // after that, the service is more likely stuck than slow

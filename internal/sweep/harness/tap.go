@@ -70,14 +70,14 @@ func (t *tap) note(line []byte, now time.Duration) {
 	}
 	t.errors = append(t.errors, loggedError{message: bytes.Clone(line), at: now, earlier: t.count, stack: stack, goroutine: sched.CurrentGoroutine()})
 	t.open = true
-	if !t.mayBeSetAside(&t.errors[len(t.errors)-1]) {
+	if !t.mayBeSetAside(t.errors[len(t.errors)-1]) {
 		t.count++
 		t.errors[len(t.errors)-1].grade = t.run.Failing()
 	}
 }
 
-// mayBeSetAside judges an error by its first line.
-func (t *tap) mayBeSetAside(e *loggedError) bool {
+// mayBeSetAside judges an error by its first line. It takes a copy, since the race detector sees the kernel as another thread.
+func (t *tap) mayBeSetAside(e loggedError) bool {
 	sched.EnterCall()
 	defer sched.LeaveCall()
 	return t.run.IsKnown(e.failure())

@@ -4,6 +4,7 @@ package supervision
 
 import (
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -60,11 +61,11 @@ func TestAllowedPanicLeavesAFunctionDown(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		w.Host("db", database(0)).WaitTCP(5432).Crash()
 		api := w.Host("api", func() error { reaches("db"); panic("no database") })
-		downs := 0
-		api.OnDown(func() { downs++ })
+		var downs atomic.Int32
+		api.OnDown(func() { downs.Add(1) })
 		time.Sleep(5 * time.Second)
-		if downs != 1 {
-			w.Failf("the host has ended %d times, want once", downs)
+		if n := downs.Load(); n != 1 {
+			w.Failf("the host has ended %d times, want once", n)
 		}
 	}, dst.Seeds(1), dst.AllowPanics())
 }
