@@ -169,7 +169,7 @@ func init() {
 func TestReport(t *testing.T) {
 	needCommands(t)
 	dir := t.TempDir()
-	child.RunIn(t, dir, "panic", []string{"DST_SHRINK=2s"}).Has(t, "host a panicked: the books do not balance", "main.main  testdata/ledger/main.go:",
+	child.RunIn(t, dir, "panic", []string{"DST_SHRINK=2s"}).Has(t, "host a panicked: the books do not balance", "main.main  internal/tests/executables/testdata/ledger/main.go:",
 		"./testdata/ledger ran as an ordinary executable", "without dst's goroutine schedules, the race detector and probes")
 	// A saved failure that named the user's own program would be skipped after each edit.
 	files, _ := filepath.Glob(dir + "/testdata/dst/*/*") // the pattern is valid
