@@ -309,7 +309,8 @@ func (o *Outcome) Failed() bool { return len(o.Failures) > 0 && !o.Known }
 // real process, at a time that the seed does not decide.
 func (o *Outcome) Repeats() bool {
 	spoils := func(f event.Failure) bool {
-		return !f.Kind.Repeats() && f.Kind != event.Race || f.Kind == event.Escape && f.Host == ""
+		isFromOutside := f.Kind == event.Escape && f.Host == ""
+		return isFromOutside || !f.Kind.Repeats() && f.Kind != event.Race
 	}
 	return o.Failures[0].Kind.Repeats() && !slices.ContainsFunc(o.Failures, spoils)
 }
