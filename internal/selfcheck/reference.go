@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/answer"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 )
 
 // A reference is a sequential order of the disturbed calls, with its fault-free runs.
@@ -77,19 +79,36 @@ func (e *experiment) sample(ref *reference, makeCall func(r *run, step int)) {
 	}
 }
 
-// sampleSlowly adds a run in which the call of a trial is held at its spot with nothing beside it, since an
-// answer may say how long its call has taken.
+// sampleSlowly adds a slow run to the references that are nearest to a trial, since an answer may say how long
+// its call has taken.
 func (e *experiment) sampleSlowly(t *trial) {
-	e.sample(e.reference(e.disturbed(t.step), nil, noRestart), func(r *run, step int) {
-		if step != t.step || t.kind.isAfterAnswer() {
-			e.call(r, step)
+	ranked, distance := e.rank(t.run, e.candidates(t.run))
+	for _, ref := range ranked {
+		if distance[ref] == distance[ranked[0]] {
+			e.sample(ref, func(r *run, step int) { e.callSlowly(r, step, t) })
+		}
+	}
+}
+
+// callSlowly makes a call that lags at each of its spots, and for long at that of a trial. A disturbance also
+// delays the calls that it does not hold, as when one of them has to open another connection.
+func (e *experiment) callSlowly(r *run, step int, t *trial) {
+	const ops, lag = point.Run | point.Changes | point.Read | point.Send, time.Millisecond
+	visits := map[key]int{}
+	e.beginWatch(ops, func(v *track.Visit, verdict *point.Verdict) {
+		k, ok := e.keyOf(v)
+		if !ok || k.op&ops == 0 {
 			return
 		}
-		held := *r // with the same outcomes
-		held.trial = t
-		e.hold(&held, func() { e.sleep(e.Pause + e.random(e.Pause)) })
-		e.finish(r.outcomes[step])
+		visits[k]++
+		if step == t.step && k == t.key && visits[k] == t.nth {
+			e.world.Sched.After(e.Pause+e.random(e.Pause), verdict.Suspend())
+		} else if visits[k] == 1 {
+			e.world.Sched.After(lag, verdict.Suspend())
+		}
 	})
+	defer e.endWatch()
+	e.call(r, step)
 }
 
 // learn adds to the masks what differs between two runs of a reference.
@@ -165,11 +184,7 @@ func (e *experiment) judge(r *run, runs int) (wrong []int) {
 	}
 	candidates := e.candidates(r)
 	for !e.isOver() {
-		distance := map[*reference]int{}
-		for _, ref := range candidates {
-			distance[ref] = e.distance(r, ref)
-		}
-		ranked := slices.SortedStableFunc(slices.Values(candidates), func(a, b *reference) int { return distance[a] - distance[b] })
+		ranked, distance := e.rank(r, candidates)
 		nearest := ranked[0]
 		if distance[nearest] == 0 {
 			return nil
@@ -185,6 +200,15 @@ func (e *experiment) judge(r *run, runs int) (wrong []int) {
 		e.sample(next, e.call)
 	}
 	return nil
+}
+
+// rank sorts references by their distance from a trial.
+func (e *experiment) rank(r *run, candidates []*reference) (ranked []*reference, distance map[*reference]int) {
+	distance = map[*reference]int{}
+	for _, ref := range candidates {
+		distance[ref] = e.distance(r, ref)
+	}
+	return slices.SortedStableFunc(slices.Values(candidates), func(a, b *reference) int { return distance[a] - distance[b] }), distance
 }
 
 // distance returns the number of differences. A reference without a run is the farthest.

@@ -1,6 +1,6 @@
 //go:build dst
 
-// Package answers tests package selfspec on four small services, each of which is correct unless it is
+// Package answers tests package selfspec on five small services, each of which is correct unless it is
 // given a variant.
 package answers
 
@@ -37,7 +37,7 @@ type subject struct {
 
 func (s subject) body(w *dst.World) {
 	calls := map[string]func(*dst.World, string) *selfspec.Service{
-		"ledger": ledgerCalls, "notes": notesCalls, "leases": leasesCalls, "shop": shopCalls,
+		"ledger": ledgerCalls, "notes": notesCalls, "leases": leasesCalls, "shop": shopCalls, "tables": tablesCalls,
 	}
 	service := calls[s.service](w, s.variant)
 	if s.edit != nil {
@@ -86,7 +86,7 @@ func TestCorrectServicesPass(t *testing.T) {
 		seeds = 6
 	}
 	for _, s := range []subject{
-		{service: "ledger"}, {service: "notes"}, {service: "leases"}, {service: "shop"},
+		{service: "ledger"}, {service: "notes"}, {service: "leases"}, {service: "shop"}, {service: "tables"},
 		{"ledger", "exits on an error", nil},
 		{"ledger", "with a kept connection", keepConnection},
 		{"ledger", "no sync", notDurable},
@@ -114,6 +114,7 @@ func TestBugsFail(t *testing.T) {
 		{subject{"notes", "stale cache", nil}, "race"},
 		{subject{"leases", "check then act", nil}, "race"},
 		{subject{"leases", "lock order", nil}, "race"},
+		{subject{"tables", "lost update", nil}, "race"},
 		{subject{"shop", "two commands", nil}, "crash|failed request|lost response"},
 		{subject{"shop", "retries", nil}, "lost response"},
 		{subject{"shop", "reads zero", nil}, "failed request|lost response"},
