@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"regexp"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ast/edge"
 )
@@ -40,7 +41,7 @@ func (f *flow) isShared(part node) bool {
 	return f.isSharedField(part)
 }
 
-// isSharedField reports whether n is a field that neither holds the map's key nor is named like a key.
+// isSharedField reports whether n is a field that neither holds the map's key nor identifies its struct.
 // A search by a plain integer, unlike one by an enumeration, is usually for a serial number.
 func (f *flow) isSharedField(n node) bool {
 	v := f.variable(n)
@@ -49,5 +50,23 @@ func (f *flow) isSharedField(n node) bool {
 	}
 	plain, ok := types.Unalias(v.Type()).(*types.Basic)
 	isNumber := ok && plain.Info()&types.IsInteger != 0
-	return !isNumber && !identifier.MatchString(v.Name()) && !f.holdsKey(v)
+	isUnique := (isNumber || identifier.MatchString(v.Name())) && !f.isReference(n)
+	return !isUnique && !f.holdsKey(v)
+}
+
+// isReference reports whether n selects the ID of something else, in a struct that has an ID of its own.
+func (f *flow) isReference(n node) bool {
+	selector, ok := n.Node().(*ast.SelectorExpr)
+	if !ok || !strings.HasSuffix(selector.Sel.Name, "ID") && !strings.HasSuffix(selector.Sel.Name, "Id") {
+		return false
+	}
+	owner := typeName(f.typeOf(first(n)))
+	if owner == nil {
+		return false
+	}
+	isOwnID := func(field *types.Var) bool {
+		return strings.EqualFold(field.Name(), "ID") || strings.EqualFold(field.Name(), owner.Name()+"ID")
+	}
+	fields, ok := owner.Type().Underlying().(*types.Struct)
+	return ok && !isOwnID(f.variable(n)) && slices.ContainsFunc(slices.Collect(fields.Fields()), isOwnID)
 }
