@@ -48,6 +48,15 @@ func (c Census) Prove(suspects []Class, overdue time.Duration) (leak Leak, prove
 	return Leak{}, false
 }
 
+// Senders returns the classes with a goroutine that is blocked in a send. They are suspects even if the quiet state
+// had them too. Programs wait forever on purpose in a receive, but not in a send.
+func (c Census) Senders() []Class {
+	isSending := func(r *Resource) bool {
+		return r.Goroutine != nil && (&event.Goroutine{Reason: r.Goroutine.State}).Sending()
+	}
+	return c.Levels().Select(func(class Class) bool { return slices.ContainsFunc(c[class], isSending) })
+}
+
 func unreferenced(r *Resource, _ time.Duration) bool {
 	return r.Descriptor != nil && r.Descriptor.Collected
 }

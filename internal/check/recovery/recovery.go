@@ -1,7 +1,7 @@
 // Package recovery holds the rules by which the check Recovers compares the errors of operations.
 //
-// An operation may fail by design, as with a conflict. So an error shows damage only if it does not
-// occur without faults, and recurs in every batch of load after them.
+// An operation may fail by design, as with a conflict. So an error shows damage only if it is far rarer
+// without faults, and recurs in every batch of load after them.
 package recovery
 
 import (
@@ -73,10 +73,16 @@ func (c *Classes) of(e Error) Error {
 }
 
 // Has reports whether a set has an error of the class of e.
-func (c *Classes) Has(set Errors, e Error) bool {
-	return set[e] > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(set)), func(other Error) bool {
-		return other.Op == e.Op && c.of(other) == c.of(e)
-	})
+func (c *Classes) Has(set Errors, e Error) bool { return set[e] > 0 || c.count(set, e) > 0 }
+
+// count returns how often the errors of a set that have the class of e have occurred.
+func (c *Classes) count(set Errors, e Error) (n int) {
+	for other, times := range set {
+		if other.Op == e.Op && c.of(other) == c.of(e) {
+			n += times
+		}
+	}
+	return n
 }
 
 // A Call is the result of one call of an operation.
@@ -164,6 +170,13 @@ func (s Symptom) Repaired(after Batch) bool {
 func (s Symptom) Rare() bool {
 	const fewFailures = 5
 	return s.Failures < fewFailures || 10*s.Failures < s.Calls
+}
+
+// Exceeds reports whether the symptom's error has over twice the share that it has had in some earlier calls of
+// its operation, whose errors are given. That may be chance: see [Symptom.Surges].
+func (s Symptom) Exceeds(errs Errors, calls int) bool {
+	before := s.classes.count(errs, s.Error)
+	return before == 0 || s.Failures*calls > 2*before*s.Calls
 }
 
 // Surges reports whether the symptom's error has over twice its usual share, by more than chance explains.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -68,7 +67,7 @@ type Clients struct {
 	inFlight  int               // operations that a client waits for
 	classes   *recovery.Classes // of the errors of all attempts, if the workload has the check Recovers
 	errors    recovery.Errors   // those that it has yet to learn
-	usual     recovery.Errors   // those that have preceded the first fault
+	early     recovery.Errors   // those that have preceded the first fault
 
 	lastID    int        // the highest so far
 	abandoned []*attempt // that a client has given up on
@@ -81,6 +80,7 @@ type Clients struct {
 type operation struct {
 	Op
 	succeeded, failed int
+	early             int // calls from its first success to the first fault
 	lastError         string
 	lastFailure       event.Attempt // the one with that error
 	late, hangs       bool          // a known failure has said so
@@ -94,8 +94,7 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 		w.Probe(trial.Site{Kind: probing.Turn, Name: op.Name}, false)
 	}
 	w.workloads = append(w.workloads, c)
-	c.number, c.errors, c.usual = uint64(len(w.workloads)), recovery.Errors{}, recovery.Errors{}
-	maps.Copy(c.usual, w.terms.Usual)
+	c.number, c.errors, c.early = uint64(len(w.workloads)), recovery.Errors{}, recovery.Errors{}
 	c.classes = recovery.ClassesOf(w.terms.Usual)
 	if c.subset = c.drawSubset(); c.number == 1 {
 		w.facts.Errors = recovery.Errors{}

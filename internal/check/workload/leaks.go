@@ -143,6 +143,9 @@ type surplus func(leaks.Levels) []leaks.Class
 // check makes the check, when the body has returned. A leak ends the world only after the last verdict.
 func (l *leakCheck) check() {
 	l.judge()
+	if senders := l.census().Senders(); len(senders) > 0 {
+		l.prove(senders, 0)
+	}
 	if l.failed {
 		sched.Enter()
 		l.w.Stop()

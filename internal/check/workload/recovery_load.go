@@ -26,7 +26,7 @@ func (c *Clients) noteError(a *attempt) {
 	}
 	w.facts.Errors[e]++
 	if !w.faulted() {
-		c.usual[e]++
+		c.early[e]++
 	}
 }
 
@@ -122,7 +122,8 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		c.classes.Learn(c.errors)
 		clear(c.errors)
 		lasting = batch.Symptoms(c.classes)
-		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Lasting(c.usual, earlier) })
+		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Lasting(w.terms.Usual, earlier) })
+		lasting = slices.DeleteFunc(lasting, c.isAsBefore)
 		lasting = slices.DeleteFunc(lasting, known)
 		// It would take long batches to meet such an error again, and it is usually one by design.
 		recursRarely := !first && slices.ContainsFunc(lasting, recovery.Symptom.Rare)
@@ -140,6 +141,12 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		recovered = clean()
 	}
 	return lasting, batches
+}
+
+// isAsBefore reports whether an error is about as frequent as before the first fault. It is called in kernel context.
+func (c *Clients) isAsBefore(s recovery.Symptom) bool {
+	i := slices.IndexFunc(c.ops, func(op *operation) bool { return op.Name == s.Op })
+	return !s.Exceeds(c.early, c.ops[i].early)
 }
 
 // withoutFading runs four times the load so far, and drops the errors that become rare. A read of what a

@@ -170,6 +170,9 @@ func (c *Clients) perform(t turn) *attempt {
 	w.sw.Cancel(&a.giveUp)
 	c.inFlight--
 	w.Probe(trial.Site{Kind: probing.Operation, Name: t.op.Name}, a.succeeded)
+	if t.op.succeeded > 0 && !w.faulted() {
+		t.op.early++
+	}
 	if a.succeeded {
 		t.op.succeeded++
 		c.vouched = true

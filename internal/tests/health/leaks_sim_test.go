@@ -382,3 +382,39 @@ func TestSegmentsLeak(t *testing.T) {
 		})
 	}
 }
+
+// Only the first call times out, so its goroutine is part of the quiet state. A generator is blocked in a send too,
+// and a receive that nothing can wake is a common way to wait forever.
+func TestLeakBeforeTheQuietState(t *testing.T) {
+	test := func(buffer int) func(*dst.World) {
+		return alone(func(*dst.World) func(int) error {
+			var start sync.Once
+			serials := make(chan int)
+			return func(int) error {
+				result := make(chan int, buffer)
+				go func() {
+					start.Do(func() {
+						go generate(serials)
+						go func() { <-context.Background().Done() }()
+						time.Sleep(1500 * time.Millisecond)
+					})
+					result <- <-serials
+				}()
+				select {
+				case <-result:
+					return nil
+				case <-time.After(time.Second):
+					return errors.New("timeout")
+				}
+			}
+		})
+	}
+	dst.Run(t, test(1), dst.Seeds(2))
+	dst.Run(t, test(0), dst.Seeds(1), dst.ExpectFailure("goroutine leak: .* nothing can wake it"))
+}
+
+func generate(serials chan<- int) {
+	for n := 0; ; n++ {
+		serials <- n
+	}
+}

@@ -245,6 +245,24 @@ func TestRareDamage(t *testing.T) {
 	dst.Run(t, test(byDesign), dst.Seeds(1))
 }
 
+// One call in ten is refused from the start.
+func TestRiseOfAnEarlyError(t *testing.T) {
+	test := func(rises func(call int, damaged bool) bool) func(*dst.World) {
+		return afterReset(func(call int, damaged bool) error {
+			if call%10 == 2 || rises(call, damaged) && call%2 == 0 {
+				return errors.New("no free worker")
+			}
+			return nil
+		})
+	}
+	lasts := func(_ int, damaged bool) bool { return damaged }
+	heals := func(call int, damaged bool) bool { return damaged && call < 200 }
+	byDesign := func(call int, _ bool) bool { return call > 60 }
+	dst.Run(t, test(lasts), dst.Seeds(1), dst.ExpectFailure("still fails .* no free worker"))
+	dst.Run(t, test(heals), dst.Seeds(1))
+	dst.Run(t, test(byDesign), dst.Seeds(1))
+}
+
 // The errors that come from a small disk are no damage, so the fault-free run has to keep that disk.
 func TestErrorsOfTheSurroundings(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
