@@ -62,7 +62,8 @@ func AllowCgo() Option { return func(c *world.Config) { c.Cgo = true } }
 // goes on. That is for programs that are meant to crash, such as one that runs itself
 // as a child and looks at how it ends. Without it such an end fails the seed as well,
 // also that of a program given to [World.Program], since nothing else may tell that
-// it went wrong. It also allows the panics that a server or a middleware recovers from.
+// it went wrong. It also allows the panics that a catch-all, such as a middleware,
+// recovers from, on a host or in the test itself.
 func AllowPanics() Option { return func(c *world.Config) { c.AllowPanics = true } }
 
 // AllowMissed lets a sweep pass although, in all of its seeds, a Sometimes or Reached of package probe

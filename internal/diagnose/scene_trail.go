@@ -82,7 +82,8 @@ func (s *scene) trailsOfWords() (list []*trail) {
 		} else {
 			continue
 		}
-		isID := len(word) >= longValue && !s.failure.EndsProcess() && !s.failure.Recovered // it is news if that cannot be followed
+		namesCode := s.failure.Kind == event.Panic || s.failure.Kind == event.EarlyExit
+		isID := len(word) >= longValue && !namesCode // it is news if that cannot be followed
 		if n := len(t.carriers); (n > 0 || isID) && n <= most {
 			list = append(list, t)
 		}

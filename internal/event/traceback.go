@@ -40,15 +40,28 @@ func LastTraceback(lines []string) (c Traceback, ok bool) {
 		end++
 	}
 	c.Text = strings.Join(lines[:end], "\n")
-	for _, call := range ParseDump(strings.Join(lines[first:end], "\n")) {
-		if call.Function == "panic" && !c.Fatal { // the frames above it are those of a deferred call that panics again
-			c.Stack = nil
-		}
-		if !call.Creator && call.InProgram() && call.File != "_cgo_gotypes.go" {
-			c.Stack = append(c.Stack, call.Frame)
-		}
+	dump := strings.Join(lines[first:end], "\n")
+	if c.Fatal {
+		c.Stack = dumpedStack(dump)
+	} else {
+		c.Stack = PanicStack(dump)
 	}
 	return c, true
+}
+
+// PanicStack returns the program's frames in a goroutine's dump, from its first panic outward. Those above it
+// belong to deferred calls.
+func PanicStack(dump string) []Frame {
+	return dumpedStack(dump[strings.LastIndex(dump, "\npanic(")+1:])
+}
+
+func dumpedStack(dump string) (stack []Frame) {
+	for _, call := range ParseDump(dump) {
+		if !call.Creator && call.InProgram() && call.File != "_cgo_gotypes.go" {
+			stack = append(stack, call.Frame)
+		}
+	}
+	return stack
 }
 
 func parseCrash(line string) (Traceback, bool) {

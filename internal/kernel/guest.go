@@ -138,6 +138,9 @@ func (p *Process) Suspend() { p.stop(true) }
 // Suspended reports whether a signal or a pause has stopped the process.
 func (p *Process) Suspended() bool { return p.sp.Paused() }
 
+// IsGuest reports whether the process runs a real program.
+func (p *Process) IsGuest() bool { return p.guest != nil }
+
 // Guest returns the real program of the machine's live process with the given number, or nil.
 func (p *Process) Guest(pid int) Guest {
 	if list := p.targets(pid); pid > 0 && len(list) > 0 && !list[0].dead {

@@ -69,7 +69,7 @@ func init() {
 // process: what comes after an exit must not run.
 func SetHooks(onPanic func(v any, fatal bool), onExit func(code int)) { rtSetHooks(onPanic, onExit) }
 
-// OnRecovery sets the function that a goroutine of a host calls when it has recovered from a panic,
+// OnRecovery sets the function that a goroutine of a world calls when it has recovered from a panic,
 // before its stack is unwound. It will resume in the function that starts at entry, after
 // skipping that many inner calls of the same function.
 func OnRecovery(f func(value any, entry uintptr, skip int)) { rtSetRecovered(f) }

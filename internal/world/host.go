@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/sched"
@@ -45,6 +46,7 @@ type Host struct {
 	server      Server
 	stopTimeout time.Duration // 0: the default
 	ranGo       bool          // a process has run code of the test binary
+	native      panics.Output // of the other processes
 
 	disk *record.Host // nil unless events were requested
 	due  *injection   // a kill that Chaos has announced

@@ -139,26 +139,49 @@ func recovered(value any, entry uintptr, skip int) {
 	v.Text = cmp.Or(panics.RecordMessage(value), fmt.Sprint(value))
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	w.status.failCaught(v, stack.Program(), "recovered by "+stack.Guard().Func())
+	w.status.failCaught(v, stack.Program(), "recovered by "+stack.Guard().Func(), ownDump())
 }
+
+// ownDump returns the stack of the calling goroutine from its panic outward. It is called in kernel context.
+func ownDump() string { return cutStack(string(debug.Stack())) }
 
 // catches reports whether a recovery of the calling goroutine counts, and returns its stack. It is called in
 // kernel context.
 func (w *World) catches(v panics.Value, entry uintptr, skip int) (panics.Stack, bool) {
-	h, isExplicit := hostOf(sched.CurrentProcess()), v.Class == panics.Explicit
-	isAllowed := w.config.AllowPanics || h == nil || isExplicit && h.badDisk()
-	if w.request.Recovered != nil {
-		isAllowed = isExplicit
-	}
-	if isAllowed {
+	h := hostOf(sched.CurrentProcess())
+	if w.allowsCaught(h, v) {
 		return panics.Stack{}, false
 	}
-	return w.panics.Caught(v, entry, skip)
+	stack, caught := w.panics.Caught(v, entry, skip)
+	return stack, caught && (h != nil || !stack.InTest())
 }
 
-// failCaught fails the seed, once for each line, for a panic that the calling goroutine has kept from
-// ending its process. It is called in kernel context.
-func (s *status) failCaught(v panics.Value, stack []event.Frame, how string) {
+// allowsCaught reports whether even a catch-all may recover a panic. H is nil for the test.
+func (w *World) allowsCaught(h *Host, v panics.Value) bool {
+	isExplicit := v.Class == panics.Explicit
+	if w.request.Recovered != nil {
+		return isExplicit
+	}
+	return w.config.AllowPanics || isExplicit && h != nil && h.badDisk()
+}
+
+// noteLoggedPanic is called in kernel context with each line of the host's output.
+func (h *Host) noteLoggedPanic(line []byte) {
+	if p := currentProcess(); p == nil || !p.IsGuest() { // the runtime reports the recoveries of Go code
+		return
+	}
+	logged, ok := h.native.Add(strings.TrimSuffix(string(line), "\n"))
+	if !ok {
+		return
+	}
+	if v := (panics.Value{Text: logged.Message, Class: panics.ClassOfText(logged.Message)}); !h.w.allowsCaught(h, v) {
+		h.w.status.failCaught(v, logged.Stack, "recovered and logged", logged.Text)
+	}
+}
+
+// failCaught fails the seed, once for each line, for a panic that the calling process has kept from
+// ending it. It is called in kernel context.
+func (s *status) failCaught(v panics.Value, stack []event.Frame, how, dump string) {
 	w := s.w
 	h := hostOf(sched.CurrentProcess())
 	f := event.Failure{Kind: event.Panic, Host: h.label(), Text: v.Text, Stack: stack, Place: event.Innermost(stack)}
@@ -170,14 +193,14 @@ func (s *status) failCaught(v panics.Value, stack []event.Frame, how string) {
 	if v.Class == panics.Explicit {
 		panics.OmitLogger(&f)
 	}
-	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Kind == f.Kind && old.Place == f.Place }) {
+	if slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Kind == f.Kind && old.Place == f.Place }) {
 		return
 	}
 	f.Message = fmt.Sprintf("%s panicked: %s (%s)", h.processName(currentProcess()), v.Text, how)
-	f.Detail = cutStack(string(debug.Stack()))
+	f.Detail = dump
 	w.panics.FailCaught(f)
 	if !w.out.IsKnown(f) {
-		w.out.Note("if " + h.name + " causes this panic on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
+		w.out.Note("if " + cmp.Or(h.label(), "the test") + " causes this panic on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
 	}
 }
 

@@ -139,6 +139,7 @@ func (h *Host) start() *process {
 		Output: func(fd int, at int64, line []byte) {
 			h.w.out.Journal.Output(at, h.name, fd, string(line))
 			h.w.panics.Wrote()
+			h.noteLoggedPanic(line)
 			if h.w.out.Errors != nil {
 				h.w.out.Errors.Logged(h.name, h.current.pkg != nil && h.current.pkg.digest() == "", string(line))
 			}
@@ -204,7 +205,7 @@ func osExit(code int) {
 	}
 	const exited = "a deferred function then exited"
 	if err := kernel.Panicking(); err != nil && !w.config.AllowPanics {
-		w.status.failCaught(panics.ValueOf(err), panics.Origin(), exited)
+		w.status.failCaught(panics.ValueOf(err), panics.Origin(), exited, ownDump())
 		w.panics.End()
 	} else {
 		w.panics.Abandon(exited)

@@ -47,6 +47,11 @@ func (s Stack) Intended(v Value, logged bool) bool {
 	return s.raisesItself() && !isCatchAll || s.isSignal(v)
 }
 
+// InTest reports whether the guard or one of its callers is in a test file, which then sees the result.
+func (s Stack) InTest() bool {
+	return slices.ContainsFunc(s.frames[s.guard:], func(f frame) bool { return strings.HasSuffix(f.File, "_test.go") })
+}
+
 // abortHandler is the text of http.ErrAbortHandler. Each process has its own value.
 const abortHandler = "net/http: abort Handler"
 

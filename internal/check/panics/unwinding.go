@@ -202,8 +202,8 @@ func (t *Tracker) Fail(failures ...event.Failure) { t.fail(t.own(), failures...)
 // FailCaught is like Fail, for a panic that has not ended its process.
 func (t *Tracker) FailCaught(f event.Failure) {
 	u := t.own()
+	f.Recovered = u == nil || u.recovered // only its output shows the panic of an ordinary executable
 	if u != nil && u.recovered {
-		f.Recovered = true
 		u.judged = true
 	}
 	t.fail(u, f)

@@ -305,8 +305,8 @@ func (o *Outcome) EndKnown() {
 func (o *Outcome) Failed() bool { return len(o.Failures) > 0 && !o.Known }
 
 // Repeats reports whether reruns can be compared with the run's first failure. A data race is only
-// reported once, and does not affect the failures before it. An escape that no host has made comes from the
-// real process, at a time that the seed does not decide.
+// reported once, and does not affect the failures before it. An escape that no host has made is a mistake in
+// the test, or comes from the real process at a time that the seed does not decide.
 func (o *Outcome) Repeats() bool {
 	spoils := func(f event.Failure) bool {
 		isFromOutside := f.Kind == event.Escape && f.Host == ""

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/httpcall"
 	"github.com/dstkit/dst/internal/kernel/native/stub"
 	"github.com/dstkit/dst/internal/tests/child"
 )
@@ -144,6 +145,22 @@ func TestCrashes(t *testing.T) {
 			}
 		}, dst.Seeds(1))
 	})
+}
+
+func TestLoggedPanic(t *testing.T) {
+	needCommands(t)
+	get := func(paths ...string) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Host("a", ledger("http")).WaitTCP(80)
+			for _, path := range paths {
+				w.Host("client").Do(func() { _, _ = httpcall.Do(context.Background(), "GET", "http://a"+path, "") })
+			}
+		}
+	}
+	const want = `^host a panicked: assignment to entry in nil map \(recovered and logged\)$`
+	dst.Run(t, get("/add", "/add"), dst.Seeds(1), dst.ExpectFailure(want))
+	dst.Run(t, get("/add"), dst.Seeds(1), dst.AllowPanics())
+	dst.Run(t, get("/abort", "/trace"), dst.Seeds(1))
 }
 
 func TestFunctionValue(t *testing.T) {

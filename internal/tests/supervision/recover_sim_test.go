@@ -177,6 +177,22 @@ func TestRecoveryByDesignPasses(t *testing.T) {
 	}
 }
 
+// The test sees what it has recovered itself, and the result of a middleware that it calls.
+func TestRecoveryOutsideOfHosts(t *testing.T) {
+	inBody := func(f func()) func(*dst.World) { return func(*dst.World) { f() } }
+	serve := inBody(func() { // the handler has a goroutine of its own
+		h := middleware(http.TimeoutHandler(handler(dereference), time.Hour, ""), swallow)
+		h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil))
+	})
+	dst.Run(t, serve, dst.Seeds(1), dst.ExpectFailure("^the test itself panicked: .*nil pointer.*recovered by http."))
+	dst.Run(t, serve, dst.Seeds(1), dst.AllowPanics())
+	dst.Run(t, inBody(func() {
+		runJob()
+		middleware(handler(overrun), swallow).ServeHTTP(nil, nil)
+		_, _ = fmt.Fprint(io.Discard, (*item)(nil))
+	}), dst.Seeds(1))
+}
+
 func TestProgramRecovers(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		w.Host("app", dst.Main("../../../testdata/mains/recovers"))

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"runtime"
@@ -34,6 +35,8 @@ func main() {
 	case "panic":
 		time.Sleep(time.Second)
 		panic("the books do not balance")
+	case "http":
+		serveHTTP()
 	case "unlock":
 		new(sync.Mutex).Unlock()
 	case "fault":
@@ -61,6 +64,14 @@ func describe() {
 	info, _ := debug.ReadBuildInfo()
 	_, file, _, _ := runtime.Caller(0)
 	fmt.Println(os.Args[0], exe, dir, os.Getuid(), info.Main.Path, file, os.WriteFile(exe+".conf", nil, 0o600))
+}
+
+func serveHTTP() {
+	var totals map[string]int
+	http.HandleFunc("/add", func(http.ResponseWriter, *http.Request) { totals["sum"]++ })
+	http.HandleFunc("/abort", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	http.HandleFunc("/trace", func(http.ResponseWriter, *http.Request) { log.Printf("no panic:\n%s", debug.Stack()) })
+	log.Fatal(http.ListenAndServe(":80", nil))
 }
 
 // hoard keeps connections from the garbage collector, which would close them.
