@@ -64,6 +64,12 @@ func dumpedStack(dump string) (stack []Frame) {
 	return stack
 }
 
+// BeginsCrash reports whether a line has the form of the first one of a [Traceback].
+func BeginsCrash(line string) bool {
+	_, ok := parseCrash(line)
+	return ok
+}
+
 func parseCrash(line string) (Traceback, bool) {
 	switch prefix, message, _ := strings.Cut(line, ": "); prefix {
 	case "panic", "fatal error":

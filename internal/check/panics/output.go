@@ -12,39 +12,49 @@ import (
 // inspected, but a catch-all usually prints one, and code that expects a panic does not.
 type Output struct {
 	previous string
-	message  string
-	dump     []string // the lines so far, or nil outside of a stack
+	crashes  bool     // a line since the last stack has begun like the runtime's report of a crash
+	intro    string   // the text before the current stack
+	dump     []string // its lines so far, or nil outside of a stack
 }
 
 var (
-	dumpHeader = regexp.MustCompile(`goroutine \d+ \[running.*\]:$`)
-	httpPrefix = regexp.MustCompile(`^.*http2?: panic serving \S+: `)
+	dumpHeader  = regexp.MustCompile(`goroutine \d+ \[running.*\]:$`)
+	loggedValue = regexp.MustCompile(`panic serving \S+: (.*)|(runtime error: .*)`) // the rest is the program's own text
 )
 
 // Add takes the next line, and returns a panic if that line ends its stack.
 func (o *Output) Add(line string) (logged event.Traceback, ok bool) {
 	previous := o.previous
 	o.previous = line
-	if header := dumpHeader.FindStringIndex(line); header != nil {
-		o.message = httpPrefix.ReplaceAllString(cmp.Or(strings.TrimSpace(line[:header[0]]), previous), "")
-		o.dump = []string{line[header[0]:]}
-		return logged, false
+	header := dumpHeader.FindStringIndex(line)
+	switch {
+	case header != nil && o.crashes && previous == "":
+		o.crashes, o.dump = false, nil
+	case header != nil:
+		o.intro = cmp.Or(strings.TrimSpace(line[:header[0]]), previous)
+		o.crashes, o.dump = false, []string{line[header[0]:]}
+	case o.dump == nil:
+		o.crashes = o.crashes || event.BeginsCrash(line)
+	default:
+		o.dump = append(o.dump, line)
+		isOutermost := strings.HasPrefix(previous, "created by ") || strings.HasPrefix(previous, "main.main(")
+		isCutOff := !strings.HasPrefix(line, "\t") && !strings.HasPrefix(previous, "\t") && len(o.dump) > 2
+		if isOutermost || isCutOff {
+			return o.endDump()
+		}
 	}
-	if o.dump == nil {
-		return logged, false
-	}
-	o.dump = append(o.dump, line)
-	isPosition := strings.HasPrefix(line, "\t")
-	isOutermost := strings.HasPrefix(previous, "created by ") || strings.HasPrefix(previous, "main.main(")
-	isCutOff := !isPosition && !strings.HasPrefix(previous, "\t") && len(o.dump) > 2
-	if !isOutermost && !isCutOff {
-		return logged, false
-	}
+	return logged, false
+}
+
+func (o *Output) endDump() (logged event.Traceback, ok bool) {
 	dump := strings.Join(o.dump, "\n")
 	o.dump = nil
-	isCrash := o.message == "" // the runtime prints an empty line before the stack
-	if isCrash || !strings.Contains(dump, "\npanic(") || strings.Contains(o.message, abortHandler) {
+	if !strings.Contains(dump, "\npanic(") || strings.Contains(o.intro, abortHandler) {
 		return logged, false
 	}
-	return event.Traceback{Message: o.message, Text: dump, Stack: event.PanicStack(dump)}, true
+	logged = event.Traceback{Message: "see its output", Text: dump, Stack: event.PanicStack(dump)}
+	if m := loggedValue.FindStringSubmatch(o.intro); m != nil {
+		logged.Message = cmp.Or(m[1], m[2])
+	}
+	return logged, true
 }

@@ -111,6 +111,15 @@ func TestProofs(t *testing.T) {
 				o.jobs = jobs
 			}
 		},
+		"chan send.*nothing can wake it": func(o *owner, bug bool) {
+			jobs := make(chan int)
+			for i := range 2 {
+				go func() { jobs <- i }() // the value is sent from the closure, which has the channel too
+			}
+			if !bug {
+				o.jobs = jobs
+			}
+		},
 		"its mutex is never unlocked": func(o *owner, bug bool) {
 			o.Lock()
 			go o.Lock()
