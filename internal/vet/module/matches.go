@@ -54,19 +54,38 @@ func (f *flow) isSharedField(n node) bool {
 	return !isUnique && !f.holdsKey(v)
 }
 
-// isReference reports whether n selects the ID of something else, in a struct that has an ID of its own.
+// prefixedID matches a name such as CustomerID.
+var prefixedID = regexp.MustCompile(`^(.*[a-z])I[Dd]$`)
+
+// isReference reports whether n selects the ID of something else, in a struct that has an ID of its own. The
+// field is named after a type of the module, or after what usually has many things. ExternalID is neither.
 func (f *flow) isReference(n node) bool {
-	selector, ok := n.Node().(*ast.SelectorExpr)
-	if !ok || !strings.HasSuffix(selector.Sel.Name, "ID") && !strings.HasSuffix(selector.Sel.Name, "Id") {
+	name := prefixedID.FindStringSubmatch(f.variable(n).Name())
+	if _, isSelector := n.Node().(*ast.SelectorExpr); !isSelector || name == nil {
 		return false
 	}
-	owner := typeName(f.typeOf(first(n)))
-	if owner == nil {
+	owner, other := typeName(f.typeOf(first(n))), name[1]
+	if owner == nil || strings.EqualFold(other, owner.Name()) {
 		return false
 	}
-	isOwnID := func(field *types.Var) bool {
-		return strings.EqualFold(field.Name(), "ID") || strings.EqualFold(field.Name(), owner.Name()+"ID")
+	has := func(field string) bool {
+		found, _, _ := types.LookupFieldOrMethod(owner.Type(), true, owner.Pkg(), field)
+		return found != nil
 	}
-	fields, ok := owner.Type().Underlying().(*types.Struct)
-	return ok && !isOwnID(f.variable(n)) && slices.ContainsFunc(slices.Collect(fields.Fields()), isOwnID)
+	hasOwnID := slices.ContainsFunc([]string{"ID", "Id", "id", owner.Name() + "ID", owner.Name() + "Id"}, has)
+	isRole := slices.Contains([]string{"owner", "parent", "user", "tenant", "group"}, strings.ToLower(other))
+	return hasOwnID && (isRole || f.declaresType(other))
+}
+
+// declaresType reports whether one of the packages has a type with a name, in any case.
+func (p *program) declaresType(name string) bool {
+	for _, pkg := range p.packages {
+		scope := pkg.Types.Scope()
+		for _, declared := range scope.Names() {
+			if _, isType := scope.Lookup(declared).(*types.TypeName); isType && strings.EqualFold(declared, name) {
+				return true
+			}
+		}
+	}
+	return false
 }
