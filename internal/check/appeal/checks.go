@@ -178,7 +178,7 @@ func usualError(h *hearing) *trial.Input {
 		terms.FullMix = true
 		return h.under(terms)
 	default:
-		h.out.Note("that error also occurs without faults, but less than half as often")
+		h.out.Note("that error also occurs without faults, but far less often")
 		return nil
 	}
 	terms.Usual = recovery.Errors{symptom.Error: 1}

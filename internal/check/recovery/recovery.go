@@ -179,14 +179,16 @@ func (s Symptom) Exceeds(errs Errors, calls int) bool {
 	return before == 0 || s.Failures*calls > 2*before*s.Calls
 }
 
-// Surges reports whether the symptom's error has over twice its usual share, by more than chance explains.
-// Only the latest batch counts, since the share of an error that failed writes have caused falls with time.
+// Surges reports whether the symptom's error has over twice its usual share, or leaves the other calls under half
+// of theirs, by more than chance explains. Only the latest batch counts, since the share of an error that failed
+// writes have caused falls with time.
 func (s Symptom) Surges(usual Batch) bool {
 	const deviations = 4
 	before, after := s.shareIn(usual), float64(s.Failures)/float64(s.Calls)
 	mean := min((before+after)/2, 1)
 	variance := mean * (1 - mean) * (1/usual.calls(s.Op) + 1/float64(s.Calls))
-	return !s.Rare() && after > 2*before && after-before > deviations*math.Sqrt(variance)
+	isWorse := after > 2*before || 2*(1-after) < 1-before
+	return !s.Rare() && isWorse && after-before > deviations*math.Sqrt(variance)
 }
 
 func (b Batch) calls(op string) (n float64) {

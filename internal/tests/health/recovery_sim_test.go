@@ -263,6 +263,22 @@ func TestRiseOfAnEarlyError(t *testing.T) {
 	dst.Run(t, test(byDesign), dst.Seeds(1))
 }
 
+// Most calls are refused by design, so their share cannot double.
+func TestFallOfSuccesses(t *testing.T) {
+	test := func(falls func(call int, damaged bool) bool) func(*dst.World) {
+		return afterReset(func(call int, damaged bool) error {
+			if call%9 > 3 || falls(call, damaged) && call%27 > 0 {
+				return errors.New("rate limit exceeded")
+			}
+			return nil
+		})
+	}
+	lasts := func(_ int, damaged bool) bool { return damaged }
+	byDesign := func(call int, _ bool) bool { return call > 110 }
+	dst.Run(t, test(lasts), dst.Seeds(1), dst.ExpectFailure("still fails .* rate limit exceeded"))
+	dst.Run(t, test(byDesign), dst.Seeds(1))
+}
+
 // The errors that come from a small disk are no damage, so the fault-free run has to keep that disk.
 func TestErrorsOfTheSurroundings(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
