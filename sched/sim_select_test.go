@@ -86,6 +86,9 @@ func selects(seed uint64, scatter int) (fingerprint uint64, err error) {
 
 // Where channels lie in memory must not be seen.
 func TestSelectAddresses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for seed := range uint64(5) {
 		want, err := selects(seed, 0)
 		if err != nil {

@@ -171,6 +171,9 @@ func byDefault(n int) *scheduler {
 }
 
 func TestSlowSuites(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates long hunts")
+	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // the advice is for the cores of play
 	const ms = time.Millisecond
 	for _, tt := range []struct {

@@ -69,6 +69,9 @@ func TestOwnWorkload(t *testing.T) {
 }
 
 func TestAfterFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	stable := func(load func(*service) cluster.Workload[string], b bug) func(*dst.World) {
 		return func(w *dst.World) {
 			s := newService(w, b)

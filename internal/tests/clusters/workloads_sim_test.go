@@ -113,6 +113,9 @@ var subjects = []struct {
 }
 
 func TestWorkloadBugs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for _, s := range subjects {
 		for _, p := range s.plants {
 			t.Run(s.name+"/"+p.name, func(t *testing.T) { fails(t, p.want, s.test(p.bug, p.kinds)) })

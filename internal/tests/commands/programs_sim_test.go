@@ -72,6 +72,9 @@ func shell(w *dst.World, h *dst.Host, script string) string {
 
 // With DST_LINUX set, each case also runs on the real kernel, which shows that it is right.
 func TestManPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts many programs")
+	}
 	program := buildABI(t)
 	list, err := exec.Command(program).Output()
 	if err != nil || len(list) == 0 {

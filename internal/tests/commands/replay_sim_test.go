@@ -147,6 +147,9 @@ func TestOtherFilesAreReported(t *testing.T) {
 }
 
 func TestCacheDirFollowsBinaries(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts many programs")
+	}
 	first, second := buildABI(t), buildABI(t, "-O1")
 	run := cacheRunner(t, t.TempDir())
 	run(1, "PROGRAM="+first)

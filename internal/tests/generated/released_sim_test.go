@@ -18,6 +18,9 @@ func releasedProject(t *testing.T, fixture, service string, b bug) *project {
 }
 
 func TestReleasedFailureKeepsItsCalls(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for a saved failure")
+	}
 	t.Parallel()
 	releasedProject(t, "v14", "store", nilMapAfterRestart).run("-dst.seeds=kept", "-dst.shrink=0").
 		Has(t, "--- FAIL: TestChild/kept=", "nil map").HasNot(t, "out of date", "search")

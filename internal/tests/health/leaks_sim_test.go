@@ -81,6 +81,9 @@ func TestLeakExhaustsPool(t *testing.T) {
 
 // Goroutines that end after some time grow with the load too, until the check waits for them.
 func TestLingeringGoroutines(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	linger := func(d time.Duration) func(*dst.World) {
 		return alone(func(*dst.World) func(int) error {
 			return func(int) error { go time.Sleep(d); return nil }
@@ -274,6 +277,9 @@ func TestWeakPointerEndsGoroutine(t *testing.T) {
 }
 
 func TestKnownFailureHidesNoOther(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	test := alone(func(w *dst.World) func(int) error {
 		cache := fileCache(unbounded)(w)
 		return func(id int) error {
@@ -290,6 +296,9 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 
 // The cache fills during the first repetitions, and then only the leak grows.
 func TestLeakBesideAPool(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	test := func(bug bool) func(*dst.World) {
 		return alone(func(*dst.World) func(int) error {
 			var open []*os.File

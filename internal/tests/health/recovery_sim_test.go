@@ -281,6 +281,9 @@ func TestFallOfSuccesses(t *testing.T) {
 
 // The errors that come from a small disk are no damage, so the fault-free run has to keep that disk.
 func TestErrorsOfTheSurroundings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	dst.Run(t, func(w *dst.World) {
 		w.Host("backend", backend).WaitTCP(7)
 		app := w.Host("app")

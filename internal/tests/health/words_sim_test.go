@@ -31,6 +31,9 @@ func withRefusals(hasBug bool, refusal func(id, status int) error) func(*dst.Wor
 }
 
 func TestRecoversComparesTheWordsThatDoNotVary(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	for name, refusal := range map[string]func(int, int) error{
 		"a status": func(_, status int) error { return fmt.Errorf("unexpected status %d", status) },
 		"with IDs": func(id, status int) error {

@@ -516,6 +516,9 @@ func onTheMachine(t *testing.T, network string, r tableRow, want map[string]stri
 
 // Each table of errors.md is what a simulation finds.
 func TestFaultTables(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	checkTable(t, "TCP", table(t, "tcp", append(append([]tableRow(nil), streams...), hosts...)))
 	checkTable(t, "UDP", table(t, "udp", hosts))
 	checkTable(t, "dial", dialTable(t))

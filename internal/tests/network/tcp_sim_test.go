@@ -416,6 +416,9 @@ func (p *pattern) Write(b []byte) (int, error) {
 }
 
 func TestTCPLossyStream(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const size = 10 << 20
 	dst.Run(t, func(w *dst.World) {
 		w.Net().SetDefault(simnet.Link{

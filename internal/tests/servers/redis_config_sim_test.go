@@ -12,6 +12,9 @@ import (
 
 // Redis takes a failed read for the end of its configuration. It would then refuse other hosts.
 func TestRedisKeepsItsSettingsOnAFailingDisk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots a server many times")
+	}
 	cli := sibling(t, "redis-server", "redis-cli")
 	dst.Run(t, func(w *dst.World) {
 		cache := simredis.Start(w, "cache", simredis.Options{})

@@ -10,6 +10,9 @@ import (
 )
 
 func TestReleasedFailureWithRealFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots a server many times")
+	}
 	sibling(t, "postgres", "")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/v9")); err != nil {

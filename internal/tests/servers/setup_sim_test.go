@@ -73,6 +73,9 @@ func TestSetup(t *testing.T) {
 }
 
 func TestSetupCommand(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots a server many times")
+	}
 	psql := sibling(t, "postgres", "psql")
 	root := writeFiles(t, t.TempDir(), "go.mod", "", "a/1.sql", "\\getenv hash HASH\nCREATE TABLE t AS SELECT :'hash' AS a;", "b/doc.go", "")
 	t.Chdir(root + "/b")

@@ -97,6 +97,9 @@ func init() {
 }
 
 func TestCrashLoopIsBlamedOnItsHost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for name := range crashLoops {
 		t.Run(name, func(t *testing.T) {
 			child.Run(t, "loop "+name).

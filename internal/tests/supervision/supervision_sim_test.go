@@ -66,6 +66,9 @@ func wantListening(w *dst.World, hosts ...*dst.Host) {
 }
 
 func TestCrashOnlyServicesSurviveChaos(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for _, recovery := range []time.Duration{50 * time.Millisecond, 40 * time.Second} {
 		t.Run(recovery.String(), func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {

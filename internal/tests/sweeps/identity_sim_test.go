@@ -217,6 +217,9 @@ func eventuallyAndLeak(w *dst.World) {
 }
 
 func TestChecksRunAfterAFailedEventually(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	p := newProject(t, "eventually and a leak")
 	const known = "-dst.known=it agrees"
 	for _, where := range []string{"ON_HOST=", "ON_HOST=1"} {

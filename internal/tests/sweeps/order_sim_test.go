@@ -78,6 +78,9 @@ func init() {
 }
 
 func TestFailuresAreInTheirOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	inOrder := regexp.MustCompile(`(?s)of virtual time: [^\n]*earlier.*then at [^\n]*later`)
 	for name := range orders {
 		if r := child.Run(t, "order "+name).Has(t); !inOrder.MatchString(r.Out) {

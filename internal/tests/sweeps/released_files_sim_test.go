@@ -21,6 +21,9 @@ const onlyLose = "-test.run=TestChild/lose"
 
 // A saved failure is of use only if its replay still finds the bug, for the same reason.
 func TestReleasedFailuresFindTheirBugs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for saved failures")
+	}
 	p := releasedProject(t, "released", "v5")
 	p.run(onlyLose, "-dst.verify", "FIXED=1").Passes(t).Says(t, "296 fresh seeds")
 	p.run(onlyLose, "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/lose/kept=14", "the datagram is lost")
@@ -29,6 +32,9 @@ func TestReleasedFailuresFindTheirBugs(t *testing.T) {
 }
 
 func TestReleasedScenarioFindsItsBug(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for saved failures")
+	}
 	t.Parallel()
 	releasedProject(t, "released", "v6").run("-test.run=TestChild/chaos", "-dst.seeds=kept").
 		Has(t, "--- FAIL: TestChild/chaos/kept=2", "an acknowledged key is lost", "It fails because a power loss on host store").

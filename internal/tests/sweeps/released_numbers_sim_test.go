@@ -64,6 +64,9 @@ func FuzzUnlucky(f *testing.F) {
 const oldRun = "is out of date: it is from an older version of dst"
 
 func TestSearchRenewsOldFailures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for saved failures")
+	}
 	for name := range unluckyDraws {
 		p := releasedProject(t, "released-numbers", "numbers-b6fa01df")
 		args := []string{"-test.run=TestChild/" + name, "-dst.seeds=kept"}
@@ -83,6 +86,9 @@ func TestSearchRenewsOldFuzzInput(t *testing.T) {
 }
 
 func TestNewFailureKeepsItsNumbers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	dir := t.TempDir()
 	run := func(seeds string) child.Result {
 		return child.RunIn(t, dir, "released-numbers", []string{"DST_SHRINK=10s"}, "-test.run=TestChild/math", "-dst.workers=0", seeds)

@@ -39,6 +39,9 @@ func init() {
 func FuzzQuirks(f *testing.F) { dst.Fuzz(f, failIf(listsOutOfOrder), dst.Seeds(1)) }
 
 func TestReleasedFilesKeepTheirQuirks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for saved failures")
+	}
 	p := releasedProject(t, "released-quirks", "v12")
 	p.run("-test.run=TestChild/plain", "-dst.seeds=kept").
 		Has(t, "--- FAIL: TestChild/plain/kept=", "an unlucky draw").HasNot(t, "out of date")

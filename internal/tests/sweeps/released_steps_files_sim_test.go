@@ -6,6 +6,9 @@ import "testing"
 
 // The saved step must itself cause the failure. A search could find these bugs without it.
 func TestReleasedStepsFindTheirBugs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for saved failures")
+	}
 	t.Parallel()
 	for _, c := range []struct{ test, seed, failure, cause string }{
 		{"timeout", "1", "an order is lost", "failed with a timeout on db"},

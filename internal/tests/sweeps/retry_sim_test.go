@@ -258,6 +258,9 @@ func init() {
 const eagerRetry = "host api retries without a pause or a bound"
 
 func TestRetryWithoutBackoffFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs several sweeps")
+	}
 	t.Parallel()
 	child.Run(t, "retry-refused").Has(t, eagerRetry, "add a backoff", "host api is busy in sweeps.(*caller).call")
 	child.Run(t, "retry-rejected").Has(t, eagerRetry)

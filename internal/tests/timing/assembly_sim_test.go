@@ -144,6 +144,9 @@ func TestCodeThatTheCPUSelectsIsFree(t *testing.T) {
 
 // A program that times its calls for metrics must not become slow because of their arguments.
 func TestTimedAssemblyIsNoCalibration(t *testing.T) {
+	if testing.Short() {
+		t.Skip("computes for seconds")
+	}
 	programs := []struct {
 		name string
 		run  func() time.Duration

@@ -80,6 +80,9 @@ var loops = map[string]func(d time.Duration, f func() bool){
 }
 
 func TestWorkTakesTime(t *testing.T) {
+	if testing.Short() {
+		t.Skip("computes for seconds")
+	}
 	for kind, f := range work {
 		for name, loop := range loops {
 			n := 0
