@@ -35,8 +35,7 @@ func TestPageIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	totals, details = clusterTables(systems)
-	checkPages(t, clusterCommand, map[string]string{totalsPage: totals, clusterPage: details})
+	checkPages(t, clusterCommand, map[string]string{clusterPage: clusterTables(systems)})
 }
 
 func checkPages(t *testing.T, command string, tables map[string]string) {

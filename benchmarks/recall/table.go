@@ -26,12 +26,10 @@ func writeTable() error {
 		return err
 	}
 	totals, details := tables(bugs)
-	clusterTotals, clusterDetails := clusterTables(systems)
 	return errors.Join(
 		lab.ReplaceTable(totalsPage, tableCommand, totals),
 		lab.ReplaceTable(detailsPage, tableCommand, details),
-		lab.ReplaceTable(totalsPage, clusterCommand, clusterTotals),
-		lab.ReplaceTable(clusterPage, clusterCommand, clusterDetails),
+		lab.ReplaceTable(clusterPage, clusterCommand, clusterTables(systems)),
 	)
 }
 

@@ -56,29 +56,15 @@ func (t trial) count(raw rawRuns) tally {
 	return result
 }
 
-// clusterTables renders the totals of the systems, and the tables of each.
-func clusterTables(systems []*system) (totals, details string) {
-	totals = lab.Header("system", "bugs found", "seeds", "CPU minutes", "failing seeds of those bugs", "other failing seeds")
+// clusterTables renders the tables of each system.
+func clusterTables(systems []*system) (tables string) {
 	for _, s := range systems {
-		var sum tally
-		var attributed, others int
-		found := map[string]bool{}
-		for _, result := range s.results {
-			sum.Seeds += result.Seeds
-			sum.CPU += result.CPU
-			for name, seeds := range result.Bugs {
-				found[name] = true
-				attributed += seeds
-			}
-			for _, seeds := range result.Others {
-				others += seeds
-			}
+		tables += "\n### " + s.Name + "\n\n" + s.bugTable()
+		if len(s.results) > 0 {
+			tables += "\n" + s.otherTable()
 		}
-		score := fmt.Sprintf("%d of %d", len(found), len(s.Bugs))
-		totals += lab.Row(s.Name, score, fmt.Sprint(sum.Seeds), minutes(sum.CPU), fmt.Sprint(attributed), fmt.Sprint(others))
-		details += "\n### " + s.Name + "\n\n" + s.bugTable() + "\n" + s.otherTable()
 	}
-	return totals, details
+	return tables
 }
 
 func minutes(d time.Duration) string { return fmt.Sprintf("%.1f", d.Minutes()) }

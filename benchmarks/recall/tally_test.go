@@ -56,16 +56,15 @@ func TestTally(t *testing.T) {
 		systems[0].results[trial.key()] = got
 	}
 
-	totals, details := clusterTables(systems)
+	tables := clusterTables(systems)
 	for _, row := range []string{
-		"| store | 2 of 3 | 14 | 4.0 | 6 | 6 |",
 		"| v1/T | 1 of 7 | 2.0 | 0.5 |",
 		"| v1/T<br>v2/T | 2 of 7<br>3 of 7 | 2.0<br>2.0 | 1.0<br>1.5 |",
 		"| v1/T<br>v2/T | 0 of 7<br>0 of 7 |",
 		"| v2/T | panics | 1 |",
 	} {
-		if !strings.Contains(totals+details, row) {
-			t.Errorf("got\n%s%s\nwant %q", totals, details, row)
+		if !strings.Contains(tables, row) {
+			t.Errorf("got\n%s\nwant %q", tables, row)
 		}
 	}
 }
