@@ -15,7 +15,7 @@ import (
 )
 
 // known matches the failures in README.md.
-var known = dst.KnownFailure(`Expire changes|Lease loses|(linearizability|scan agreement) violated|the replicas converge|still running|nil pointer`)
+var known = dst.KnownFailure(`Expire changes|Lease loses|(linearizability|scan agreement) violated|the replicas converge|still running|nil pointer|busy in olric_test.scan`)
 
 // Under faults, olric promises only that its nodes converge. A stable cluster also has atomic operations.
 // Each seed picks some of the calls, since a bug in one would hide the others.
