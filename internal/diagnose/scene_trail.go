@@ -65,6 +65,7 @@ func (s *scene) trailsOfWords() (list []*trail) {
 			list = append(list, t)
 		}
 	}
+	isAboutData := slices.Contains([]event.FailureKind{event.FailedCheck, event.WrongAnswer, event.TimedOut}, s.failure.Kind) // others name functions
 	words := event.Words(message)
 	// A message that lists many values has the odd one at either end.
 	for _, i := range fromBothEnds(len(words), 200) {
@@ -82,8 +83,7 @@ func (s *scene) trailsOfWords() (list []*trail) {
 		} else {
 			continue
 		}
-		namesCode := s.failure.Kind == event.Panic || s.failure.Kind == event.EarlyExit
-		isID := len(word) >= longValue && !namesCode // it is news if that cannot be followed
+		isID := len(word) >= longValue && isAboutData // it is news if that cannot be followed
 		if n := len(t.carriers); (n > 0 || isID) && n <= most {
 			list = append(list, t)
 		}
