@@ -17,6 +17,9 @@ func TestMain(m *testing.M) {
 }
 
 func TestScript(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds and runs swapped programs")
+	}
 	// The scripts test swapped code with the command dst.
 	bin := t.TempDir()
 	std, err := seam.Find("") // this test may run in a simulation build, with a GOROOT for that

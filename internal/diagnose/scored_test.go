@@ -33,6 +33,9 @@ const (
 
 // TestScored explains the scored failures from their fixtures. See testdata/scored/README.md.
 func TestScored(t *testing.T) {
+	if testing.Short() {
+		t.Skip("diagnoses many recorded runs")
+	}
 	if _, err := os.Stat("testdata"); os.IsNotExist(err) {
 		t.Skip("the module's zip leaves out the fixtures")
 	}

@@ -141,6 +141,9 @@ func (h *Hunt) ranking(labelled labels) string {
 }
 
 func TestFixtures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("judges many recorded hunts")
+	}
 	if _, err := os.Stat("testdata"); os.IsNotExist(err) {
 		t.Skip("the module's zip leaves out the fixtures")
 	}

@@ -14,6 +14,9 @@ import (
 // TestGenerated shows that the files in the repository are what go generate makes,
 // with either release.
 func TestGenerated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("loads the standard library")
+	}
 	packages := dropin.Load("linux")
 	for _, p := range dropin.Packages {
 		dir := filepath.Join("../../..", p.Dir)

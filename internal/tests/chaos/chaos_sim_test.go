@@ -212,6 +212,9 @@ func TestChaosIsTheSeeds(t *testing.T) {
 
 // A run of chaos is the same each time.
 func TestChaosTwice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	dst.Run(t, func(w *dst.World) {
 		chatting(w, 5, 50*time.Millisecond)
 		w.Chaos(dst.Chaos{Down: 5, Until: 5 * time.Second, Kinds: everyKind}).Wait()

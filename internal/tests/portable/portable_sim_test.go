@@ -44,6 +44,9 @@ func TestChild(t *testing.T) { child.Main(t) }
 
 // TestWithoutCPUFeatures compares runs with and without AES, FMA and vector instructions.
 func TestWithoutCPUFeatures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs all workloads again")
+	}
 	traces := t.TempDir() // so that a failure names the first step that differs
 	fingerprints := func(godebug string) []string {
 		r := child.RunEnv(t, "workloads", []string{"GODEBUG=" + godebug}, "-dst.v", "-dst.seeds=1", "-dst.trace="+traces)

@@ -64,6 +64,9 @@ func TestRoles(t *testing.T) {
 }
 
 func TestSettingsAndMigrations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("boots a server many times")
+	}
 	psql := sibling(t, "postgres", "psql")
 	opts := simpostgres.Options{
 		Settings: map[string]string{

@@ -169,6 +169,9 @@ func init() {
 }
 
 func TestSettings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	child.Run(t, "plain").Passes(t)
 	child.Run(t, "plain", "-dst.stalls").Has(t, "used after close", "-dst.stalls="+dst.DefaultMaxStall.String())
 	child.RunEnv(t, "plain", []string{"DST_STALLS=1"}).Has(t, "used after close")
